@@ -9,6 +9,7 @@ dfs_library(dfs_messages
   result.cc
   clocks.cc
   rebuild.cc
+  snapshots.cc
   doors/access_keys.cc
   doors/bucket_rules.cc
   doors/buckets.cc
@@ -18,8 +19,10 @@ dfs_library(dfs_messages
   doors/key_events.cc
   doors/mounts.cc
   doors/packs.cc
+  doors/past.cc
   doors/principals.cc
   doors/rights.cc
+  doors/schedules.cc
   doors/shares.cc
   doors/slices.cc
   encoding/crc32c.cc

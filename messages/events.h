@@ -13,7 +13,8 @@
 // pool-key-rotated, pool-key-exported, pool-key-imported, join-token-made, join-rule-set,
 // grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended, heads-outdated,
 // file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed,
-// head-keys-given, keys-exported, keys-saved, join-token-removed.
+// head-keys-given, keys-exported, keys-saved, join-token-removed,
+// snapshot-schedule-set, snapshot-schedule-removed.
 // Of maintenance: node-maintenance-began, node-maintenance-ended, pool-retired.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,
 // segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up.

@@ -61,9 +61,10 @@ struct SnapshotView {
   std::string path;
   LogIndex index = 0;
   int64_t created_ms = 0;
-  std::string by;    // who made it; empty where nobody logs in
-  uint32_t uid = 0;  // whose the directory was
-  DFS_FIELDS(name, path, index, created_ms, by, uid)
+  std::string by;          // who made it; empty where nobody logs in
+  uint32_t uid = 0;        // whose the directory was
+  bool scheduled = false;  // a schedule has made it (doors/schedules.h)
+  DFS_FIELDS(name, path, index, created_ms, by, uid, scheduled)
 };
 struct SnapshotList {
   std::vector<SnapshotView> snapshots;  // the oldest first
@@ -77,6 +78,7 @@ struct ListSnapshots {
   std::string below = {};  // only those of this directory, and of the directories below it
   bool above = false;      // with `below`: also those of the directories above it
   using Reply = SnapshotList;
+  bool asks_for(const std::string& its_name, const std::string& path) const;
   const char* invalid() const {
     const char* why = name.empty() ? nullptr : bad_snapshot_name(name);
     return why != nullptr || below.empty() ? why : bad_path(below);

@@ -139,6 +139,22 @@ enum class Type : uint16_t {
   RemoveJoinToken = 226,
   JoinTokenRemoved = 227,
 
+  // snapshots on a schedule
+  SetSnapshotSchedule = 228,
+  SnapshotScheduled = 229,
+  ListSnapshotSchedules = 230,
+  SnapshotScheduleList = 231,
+
+  // the past in a mount
+  OpenPast = 232,
+  PastOpened = 233,
+  FindSnapshots = 234,
+  SnapshotsFound = 235,
+  LookUpPast = 236,
+  ListPast = 237,
+  ReadPastXattrs = 238,
+  ReadPastSlices = 239,
+
   // snapshots and quotas
   CreateSnapshot = 240,
   CreateSnapshotReply = 241,
@@ -518,6 +534,7 @@ enum class Type : uint16_t {
   NoteKeysGiven = 977,
   SetServerHead = 985,
   SetMaintenance = 986,
+  FollowSchedule = 987,
 
   // 1000: commands of the lock actor; never on a socket. Users:
   FoundUsers = 1000,

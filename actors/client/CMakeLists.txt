@@ -58,6 +58,7 @@ dfs_library(dfs_client
   recovery/pool_names.cc
   rebuild.cc
   recovery/restore_heads.cc
+  snapshot_lists.cc
   survey.cc
   transfers/block_queue.cc
   transfers/block_reader.cc

@@ -101,9 +101,11 @@ dfs_library(dfs_monitor
   history/forget_history.cc
   history/former_content.cc
   history/history.cc
+  history/periods.cc
   history/pins.cc
   history/read_changes.cc
   history/retention.cc
+  history/schedules.cc
   history/snapshot_index.cc
   history/snapshot_search.cc
   history/snapshots.cc
@@ -122,6 +124,7 @@ dfs_library(dfs_monitor
   jobs/packer.cc
   jobs/proposal.cc
   jobs/repacker.cc
+  jobs/scheduler.cc
   jobs/spreader.cc
   jobs/sweep.cc
   jobs/upkeep.cc
@@ -156,6 +159,7 @@ dfs_library(dfs_monitor
   sharing/list_shared.cc
   mounts/mount_sessions.cc
   mounts/nameless.cc
+  mounts/past_reads.cc
   mounts/read_slices.cc
   mounts/streams.cc
   moves/move_objects.cc

@@ -16,6 +16,7 @@
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/history/operations.h"
+#include "actors/monitor/history/schedules.h"
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/operations.h"
@@ -224,6 +225,14 @@ constexpr OperationRow kRows[] = {
     change<ReturnLeases, return_leases, 6>(Access::users, kLeavesDirectories),
     change<CommitChanges, commit_changes, 6>(Access::users),
 
+    // The past in a mount.
+    question<OpenPast, &TableQuestions::open_past>(Access::users, kSparesLeases),
+    question<FindSnapshots, &TableQuestions::find_snapshots>(Access::users, kSparesLeases),
+    question<LookUpPast, &TableQuestions::look_up_past>(Access::users, kSparesLeases),
+    question<ListPast, &TableQuestions::list_past>(Access::users, kSparesLeases),
+    question<ReadPastXattrs, &TableQuestions::read_past_xattrs>(Access::users, kSparesLeases),
+    question<ReadPastSlices, &TableQuestions::read_past_slices>(Access::users, kSparesLeases),
+
     // Buckets.
     question<GetBucket, &TableQuestions::get_bucket>(Access::users),
     question<OpenKey, &TableQuestions::open_key>(Access::users),
@@ -244,6 +253,8 @@ constexpr OperationRow kRows[] = {
     change<CreateSnapshot, create_snapshot>(Access::users),
     change<DeleteSnapshot, delete_snapshot>(Access::users),
     question<ListSnapshots, &TableQuestions::list_snapshots>(Access::users),
+    change<SetSnapshotSchedule, set_snapshot_schedule, kServersLevel>(Access::users),
+    question<ListSnapshotSchedules, list_snapshot_schedules>(Access::users, kSparesLeases),
     question<ListQuotas, list_quotas>(Access::users),
     question<GetTreeSizes, get_tree_sizes>(Access::users, kAnyHead),
     change<SetQuota, set_quota>(Access::admins_anywhere),
@@ -352,6 +363,7 @@ constexpr OperationRow kRows[] = {
     log_only<ExpireHistory, expire_history>(),
     log_only<ForgetFormer, forget_former, 2>(),
     log_only<YieldHistory, yield_history, 2>(),
+    log_only<FollowSchedule, follow_schedule, kServersLevel>(),
     log_only<CountQuotas, count_quotas>(),
     log_only<IndexNames, index_names, 3>(),
     log_only<IndexSharing, index_sharing, 8>(),

@@ -7,6 +7,7 @@
 #include "actors/monitor/content/whole_blocks.h"
 #include "actors/monitor/history/operations.h"
 #include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/mounts/past_reads.h"
 #include "actors/monitor/rows/past_rows.h"
 #include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/operations.h"
@@ -86,6 +87,39 @@ Result<SmallFileList> TableQuestions::read_small_files(Rows& rows, const ReadSma
             dfs::read_small_files(rows, cluster_, request, who, pool_keys_.unwrapper(rows)));
   for (SliceList& file : list.files) grant_reading(file, who);
   return list;
+}
+
+Result<PastOpened> TableQuestions::open_past(Rows& rows, const OpenPast& request,
+                                             const Requester& who) {
+  return PastReads(rows, replica_.applied(), who).open(request, replica_.logged_ms());
+}
+
+Result<SnapshotsFound> TableQuestions::find_snapshots(Rows& rows, const FindSnapshots& request,
+                                                      const Requester& who) {
+  return PastReads(rows, replica_.applied(), who).find_snapshots(request);
+}
+
+Result<StatReply> TableQuestions::look_up_past(Rows& rows, const LookUpPast& request,
+                                               const Requester& who) {
+  return PastReads(rows, replica_.applied(), who).look_up(request);
+}
+
+Result<ListReply> TableQuestions::list_past(Rows& rows, const ListPast& request,
+                                            const Requester& who) {
+  return PastReads(rows, replica_.applied(), who).list(request);
+}
+
+Result<XattrList> TableQuestions::read_past_xattrs(Rows& rows, const ReadPastXattrs& request,
+                                                   const Requester& who) {
+  return PastReads(rows, replica_.applied(), who).read_xattrs(request);
+}
+
+Result<SliceList> TableQuestions::read_past_slices(Rows& rows, const ReadPastSlices& request,
+                                                   const Requester& who) {
+  PastReads past(rows, replica_.applied(), who);
+  DFS_VALUE(SliceList slices, past.read_slices(request, cluster_, pool_keys_.unwrapper(rows)));
+  grant_reading(slices, who);
+  return slices;
 }
 
 Result<BucketView> TableQuestions::get_bucket(Rows& rows, const GetBucket& request,

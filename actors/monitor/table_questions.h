@@ -10,6 +10,7 @@
 #include "messages/doors/activity.h"
 #include "messages/doors/bucket_owners.h"
 #include "messages/doors/key_events.h"
+#include "messages/doors/past.h"
 #include "messages/events.h"
 #include "messages/links.h"
 #include "messages/snapshots.h"
@@ -38,6 +39,15 @@ class TableQuestions {
   Result<SliceList> read_slices(Rows& rows, const ReadSlices& request, const Requester& who);
   Result<SmallFileList> read_small_files(Rows& rows, const ReadSmallFiles& request,
                                          const Requester& who);
+  Result<PastOpened> open_past(Rows& rows, const OpenPast& request, const Requester& who);
+  Result<SnapshotsFound> find_snapshots(Rows& rows, const FindSnapshots& request,
+                                        const Requester& who);
+  Result<StatReply> look_up_past(Rows& rows, const LookUpPast& request, const Requester& who);
+  Result<ListReply> list_past(Rows& rows, const ListPast& request, const Requester& who);
+  Result<XattrList> read_past_xattrs(Rows& rows, const ReadPastXattrs& request,
+                                     const Requester& who);
+  Result<SliceList> read_past_slices(Rows& rows, const ReadPastSlices& request,
+                                     const Requester& who);
   Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Requester& who);
   Result<KeyView> open_key(Rows& rows, const OpenKey& request, const Requester& who);
   Result<ExpiryPreview> preview_expiry(Rows& rows, const PreviewExpiry& request,

@@ -18,10 +18,15 @@ dfs_library(dfs_mount
   name_checks.cc
   names.cc
   opening.cc
+  past_handles.cc
+  past_tree.cc
+  past_views.cc
   present_groups.cc
   program_paths.cc
+  read_stream.cc
   replaced_content.cc
   settling.cc
+  snapshot_names.cc
   takeover.cc
   waiting_calls.cc
   xattrs.cc
@@ -54,6 +59,7 @@ dfs_library(dfs_fuse
   fuse_device.cc
   fuse_names.cc
   fuse_notices.cc
+  fuse_past.cc
   fuse_takeover.cc
   processes.cc
   rescue/local_copies.cc)

@@ -3,14 +3,6 @@
 
 namespace dfs::mount {
 
-namespace {
-
-constexpr uint64_t kAheadBytesMax = 16 << 20;
-constexpr uint64_t kStreamBytesMin = 256 * 1024;  // in a row; then the reader counts as sequential
-constexpr uint64_t kReorderedBytes = 2 << 20;  // the kernel's reads ahead may overtake each other
-
-}  // namespace
-
 FileHandle::FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<MountedFile> file,
                        Caller as, OpenMode mode,
                        std::function<void(const std::shared_ptr<MountedFile>&)> closed)
@@ -87,34 +79,12 @@ bool FileHandle::is_usable() {
   return lock_losses_ == file_->lock_losses;
 }
 
-Task<void> FileHandle::read_ahead(std::shared_ptr<SliceReader> slices,
-                                  std::shared_ptr<Stream> stream, uint64_t until) {
-  stream->reading_ahead = true;
-  const uint64_t from = stream->ahead;
-  const uint64_t reached = DFS_AWAIT(slices->read_ahead({from, until - from}));
-  if (stream->ahead == from) stream->ahead = reached;
-  stream->reading_ahead = false;
-}
-
-// True if the program reads in order. The mount then reads ahead.
 bool FileHandle::follow_stream(const FileRange& range) {
-  Stream& stream = *stream_;
-  const uint64_t jump = std::max(range.offset, stream.next) - std::min(range.offset, stream.next);
-  if (jump > std::min(kReorderedBytes, 2 * range.length)) stream.bytes = stream.ahead = 0;
-  const bool in_order = stream.bytes >= kStreamBytesMin;
-  stream.bytes += range.length;
-  stream.next = range.end();
-  stream.ahead = std::max(stream.ahead, range.offset);
-  const uint64_t window = std::min(kAheadBytesMax, 2 * stream.bytes);
+  using Slices = std::shared_ptr<SliceReader>;
   const uint64_t size = (replaced() ? replaced()->info() : file_->committed()).size;
-  const uint64_t until = std::min(size, range.end() + window);
-  if (in_order && !stream.reading_ahead && stream.ahead < until) {
-    using Slices = std::shared_ptr<SliceReader>;
-    Slices slices = replaced() ? Slices(generation_->replaced, &replaced()->slices)
-                               : Slices(file_, &file_->slices);
-    common_.background.spawn(read_ahead(std::move(slices), stream_, until));
-  }
-  return in_order;
+  Slices slices = replaced() ? Slices(generation_->replaced, &replaced()->slices)
+                             : Slices(file_, &file_->slices);
+  return stream_.follow(range, size, std::move(slices), common_.background);
 }
 
 // The read itself may bring the news of a put. Its bytes are of no use then.

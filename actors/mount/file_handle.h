@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "actors/mount/file_locks.h"
+#include "actors/mount/read_stream.h"
 
 namespace dfs::mount {
 
@@ -54,15 +55,6 @@ class FileHandle {
   bool bypasses_pages = false;  // the kernel sends its writes directly
 
  private:
-  // The run of reads that follow each other.
-  struct Stream {
-    uint64_t next = 0;
-    uint64_t bytes = 0;
-    uint64_t ahead = 0;  // up to there it was read ahead
-    bool reading_ahead = false;
-  };
-  static Task<void> read_ahead(std::shared_ptr<SliceReader> slices, std::shared_ptr<Stream> stream,
-                               uint64_t until);
   bool follow_stream(const FileRange& range);
   // Null unless the handle reads, and a put has replaced that content.
   ReplacedContent* replaced() const { return mode_.read ? generation_->replaced.get() : nullptr; }
@@ -91,7 +83,7 @@ class FileHandle {
   std::map<std::pair<uint64_t, bool>, Note> lock_owners_;  // each with FileLock::flock
   uint64_t number_ = 0;
   Note note_;
-  const std::shared_ptr<Stream> stream_ = std::make_shared<Stream>();
+  ReadStream stream_;
 };
 using HandlePointer = std::unique_ptr<FileHandle>;
 

@@ -102,6 +102,9 @@ class FileSystem {
   std::optional<InodeView> view_of(Ino directory, const DirectoryPage& page,
                                    const ListEntry& entry);
   Ino parent_of(Ino directory) const;
+  Trail trail_of(Ino directory, std::string name) const {
+    return kernel_names_.trail_of(directory, std::move(name));
+  }
 
   Task<Result<HandlePointer>> open(Who who, Node node, OpenMode mode);
   Task<Result<CreatedFile>> create(Who who, MakeInode request, OpenMode mode, IfTaken if_taken);

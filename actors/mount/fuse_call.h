@@ -33,6 +33,10 @@ struct FuseCall {
   Result<void> answer(Result<void> outcome) const;
   Result<void> answer_entry(const Result<InodeView>& view) const;
   Result<void> answer_attributes(const InodeView& view) const;
+  Result<void> answer_room(const RoomReply& room) const;
+  // Of an extended attribute. With a size of 0 the program asks how much room it needs.
+  Result<void> answer_value(const std::string& value, size_t size) const;
+  Result<void> answer_bytes(std::vector<Payload> pieces) const;
   void start(const char* what, Answered flow) const;
 
   fuse_req_t request;
@@ -42,6 +46,31 @@ struct FuseCall {
   Ino ino;
   uint64_t id;
 };
+
+// The answer to one read of a directory. "." and ".." have its first positions.
+class DirectoryAnswer {
+ public:
+  DirectoryAnswer(const FuseCall& call, size_t size, off_t position)
+      : call_(call), size_(size), position_(position) {}
+
+  uint64_t first_entry() const { return std::max(position_, kDots) - kDots; }
+  void add_dots(Ino own, Ino parent);
+  bool has_room_for(const std::string& name) const;
+  // With a view, the kernel takes the entry as from a look-up.
+  void add(const std::string& name, const InodeInfo& info, const std::optional<InodeView>& view);
+  Result<void> send() const;
+
+ private:
+  static constexpr off_t kDots = 2;
+
+  const FuseCall& call_;
+  const size_t size_;
+  off_t position_;
+  std::string buffer_;
+  size_t used_ = 0;
+};
+
+OpenMode open_mode_of(int flags);  // those of open(2)
 
 // An answer fails only when the kernel no longer waits for it.
 inline Result<void> sent(int) {
@@ -57,5 +86,6 @@ inline Result<void> sent(int) {
 
 void add_name_calls(fuse_lowlevel_ops& operations);     // fuse_names.cc
 void add_content_calls(fuse_lowlevel_ops& operations);  // fuse_content.cc
+void add_past_calls(fuse_lowlevel_ops& operations);     // fuse_past.cc; after the others
 
 }  // namespace dfs::mount

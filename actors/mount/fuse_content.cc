@@ -12,11 +12,6 @@ namespace {
 constexpr size_t kPiecesMax = 512;  // of one answer; writev(2) takes 1024
 constexpr int kOpenedByExec = 040;  // the kernel's __FMODE_EXEC
 
-OpenMode open_mode_of(int flags) {
-  return {(flags & O_ACCMODE) != O_WRONLY, (flags & O_ACCMODE) != O_RDONLY,
-          (flags & kOpenedByExec) != 0};
-}
-
 FileRange range_of(off_t offset, uint64_t length) {
   return {static_cast<uint64_t>(offset), length};
 }
@@ -67,16 +62,7 @@ Answered create_file(FuseCall call, const char* name, mode_t mode, fuse_file_inf
 Answered read_bytes(FuseCall call, size_t size, off_t offset, fuse_file_info* file) {
   const std::shared_ptr<FileHandle> handle = call.device.files.at(file->fh);
   DFS_AWAIT_VALUE(std::vector<Payload> pieces, handle->read(range_of(offset, size)));
-  if (pieces.size() > kPiecesMax) {
-    std::string all;
-    for (const Payload& piece : pieces) all += piece.view();
-    pieces = {Payload::of(std::move(all))};
-  }
-  std::vector<iovec> parts;
-  parts.reserve(pieces.size());
-  for (const Payload& piece : pieces)
-    parts.push_back({const_cast<uint8_t*>(piece.data()), piece.size()});
-  co_return sent(fuse_reply_iov(call.request, parts.data(), static_cast<int>(parts.size())));
+  co_return call.answer_bytes(std::move(pieces));
 }
 
 // The kernel does this before a write, but Linux 6.1 does not if the write bypasses its pages.
@@ -204,6 +190,24 @@ Answered set_flock(FuseCall call, fuse_file_info* file, int operation) {
 }
 
 }  // namespace
+
+OpenMode open_mode_of(int flags) {
+  return {(flags & O_ACCMODE) != O_WRONLY, (flags & O_ACCMODE) != O_RDONLY,
+          (flags & kOpenedByExec) != 0};
+}
+
+Result<void> FuseCall::answer_bytes(std::vector<Payload> pieces) const {
+  if (pieces.size() > kPiecesMax) {
+    std::string all;
+    for (const Payload& piece : pieces) all += piece.view();
+    pieces = {Payload::of(std::move(all))};
+  }
+  std::vector<iovec> parts;
+  parts.reserve(pieces.size());
+  for (const Payload& piece : pieces)
+    parts.push_back({const_cast<uint8_t*>(piece.data()), piece.size()});
+  return sent(fuse_reply_iov(request, parts.data(), static_cast<int>(parts.size())));
+}
 
 void add_content_calls(fuse_lowlevel_ops& operations) {
   DFS_FUSE_CALL(operations, open, open_file);

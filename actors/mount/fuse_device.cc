@@ -120,10 +120,10 @@ Task<Result<void>> FuseDevice::mount(Attachment attachment) {
   if (keeping_.restarts > 0) {
     inherit();
   } else {
-    DFS_AWAIT_OK(system.start());
+    DFS_AWAIT_OK(past.is_whole_mount() ? past.start() : system.start());
   }
   const OpenMountReply& opened = system.common().session.opened();
-  serves_all_users = ::geteuid() == 0 && opened.others != ForOthers::none;
+  past.serves_all_users = serves_all_users = ::geteuid() == 0 && opened.others != ForOthers::none;
   if (!serves_all_users && opened.others != ForOthers::none && opened.uid == kNobodyUid) {
     co_return Error{Code::denied, "this token is for a mount by root; mount as root, or log in"};
   }
@@ -142,6 +142,7 @@ Result<void> FuseDevice::connect(const Attachment& attachment) {
   operations.init = agree_on_features;
   add_name_calls(operations);
   add_content_calls(operations);
+  add_past_calls(operations);
   // Without it the kernel reports success. That is true where a name is durable at once.
   if (!system.common().settings.write_back) operations.fsyncdir = nullptr;
   std::string program = "mount.zdfs";
@@ -208,6 +209,7 @@ void FuseDevice::begin(std::span<char> message) {
   }
   // libfuse 3.14 does not know this request. It is a create with the name "/".
   if (header->opcode == FUSE_TMPFILE) header->opcode = FUSE_CREATE;
+  if (const auto error = plain_answer_in_past(message)) return refuse(header->unique, *error);
   fuse_buf received{};
   received.size = message.size();
   received.mem = message.data();
@@ -231,12 +233,13 @@ void FuseDevice::refuse(uint64_t id, int error) {
 std::string FuseDevice::status() {
   const MountCommon& common = system.common();
   MountStatus status{static_cast<uint32_t>(::getpid()), common.session.id(), !system.is_away(),
-                     system.open_files(), common.writes.bytes};
+                     system.open_files() + past_handles.open_files(), common.writes.bytes};
   for (const WaitingCalls::WaitingCall& call : calls.list()) {
     const Duration waited = bus_.now() - call.since;
     if (waited < WaitingCalls::kGrace || status.waits.size() == kWaitsShown) continue;
     status.waits.push_back({call.what, call.pid, call.ino, waited / std::chrono::milliseconds(1)});
   }
+  if (past.is_whole_mount()) status.connected = status.waits.empty();  // it has no session
   status.write_back = common.settings.write_back;
   status.version = keeping_.version;
   status.restarts = keeping_.restarts;

@@ -8,6 +8,7 @@
 #include "actors/mount/attachment.h"
 #include "actors/mount/file_system.h"
 #include "actors/mount/kept/kernel_calls.h"
+#include "actors/mount/past_handles.h"
 #include "actors/mount/waiting_calls.h"
 #include "broker/watching.h"
 
@@ -52,6 +53,8 @@ class FuseDevice : public Kernel {
   bool serves_all_users = false;
   bool kernel_checks_rights = false;
   FileSystem system;
+  PastTree past{system};
+  PastHandles past_handles{past, system.common()};
   // Both by the number of the call that opened them.
   std::map<uint64_t, std::shared_ptr<FileHandle>> files;
   std::map<uint64_t, std::unique_ptr<DirectoryReader>> directories;
@@ -64,6 +67,8 @@ class FuseDevice : public Kernel {
   void serve(std::span<char> message);
   void begin(std::span<char> message);
   void refuse(uint64_t id, int error);
+  // In fuse_past.cc. The errno, or 0, for a request about the past that needs no flow.
+  std::optional<int> plain_answer_in_past(std::span<const char> message) const;
 
   // These are in fuse_takeover.cc.
   void inherit();

@@ -18,7 +18,6 @@ constexpr int64_t kNsPerSecond = 1'000'000'000;
 constexpr int64_t kNsPerMillisecond = 1'000'000;
 constexpr unsigned kStatfsBlockBytes = 4096;
 constexpr blksize_t kBestCallBytes = 128 * 1024;
-constexpr off_t kDots = 2;  // "." and ".." have the first positions of a directory
 
 timespec timespec_of(int64_t ms, int64_t ns) {
   const int64_t rest = ms % 1000 * kNsPerMillisecond + ns % kNsPerSecond;
@@ -163,14 +162,7 @@ Answered move_name(FuseCall call, const char* name, fuse_ino_t directory, const 
 
 Answered get_room(FuseCall call) {
   DFS_AWAIT_VALUE(const RoomReply room, call.system.room(call.who(), call.ino));
-  struct statvfs told {};
-  told.f_bsize = told.f_frsize = kStatfsBlockBytes;
-  told.f_blocks = room.bytes / kStatfsBlockBytes;
-  told.f_bfree = told.f_bavail = room.bytes_free / kStatfsBlockBytes;
-  told.f_files = room.files;
-  told.f_ffree = room.files_free;
-  told.f_namemax = kNameBytesMax;
-  co_return sent(fuse_reply_statfs(call.request, &told));
+  co_return call.answer_room(room);
 }
 
 Answered open_directory(FuseCall call, fuse_file_info*) {
@@ -186,24 +178,14 @@ Answered open_directory(FuseCall call, fuse_file_info*) {
 
 Answered read_directory(FuseCall call, size_t size, off_t position, fuse_file_info* file) {
   DirectoryReader* const reader = call.device.directories.at(file->fh).get();
-  DFS_AWAIT_VALUE(const auto entries, reader->read(std::max(position, kDots) - kDots));
-  std::string buffer(size, '\0');
-  size_t used = 0;
-  const auto add = [&](const char* name, const InodeInfo& info,
-                       const std::optional<InodeView>& view) {
-    fuse_entry_param entry = view ? call.entry_of(*view) : fuse_entry_param{};
-    if (!view) entry.attr = call.stat_of(info);
-    used +=
-        fuse_add_direntry_plus(call.request, &buffer[used], size - used, name, &entry, ++position);
-  };
-  if (position == 0) add(".", {call.ino, FileType::directory}, {});
-  if (position == 1) add("..", {call.system.parent_of(call.ino), FileType::directory}, {});
+  DirectoryAnswer answer(call, size, position);
+  DFS_AWAIT_VALUE(const auto entries, reader->read(answer.first_entry()));
+  answer.add_dots(call.ino, call.system.parent_of(call.ino));
   for (const ListEntry& entry : entries) {
-    const char* const name = entry.name.c_str();
-    if (fuse_add_direntry_plus(call.request, nullptr, 0, name, nullptr, 0) > size - used) break;
-    add(name, entry.info, call.system.view_of(call.ino, reader->page(), entry));
+    if (!answer.has_room_for(entry.name)) break;
+    answer.add(entry.name, entry.info, call.system.view_of(call.ino, reader->page(), entry));
   }
-  co_return sent(fuse_reply_buf(call.request, buffer.data(), used));
+  co_return answer.send();
 }
 
 Answered sync_directory(FuseCall call, int, fuse_file_info*) {
@@ -216,13 +198,6 @@ void release_directory(fuse_req_t request, fuse_ino_t node, fuse_file_info* file
   fuse_reply_err(request, 0);
 }
 
-// With a size of 0 the program asks how much room it needs.
-Result<void> answer_value(const FuseCall& call, const std::string& value, size_t size) {
-  if (size == 0) return sent(fuse_reply_xattr(call.request, value.size()));
-  if (size < value.size()) return posix_error(ERANGE);
-  return sent(fuse_reply_buf(call.request, value.data(), value.size()));
-}
-
 bool is_of_mounter(const FuseCall& call) {
   const uid_t uid = fuse_req_ctx(call.request)->uid;
   return uid == 0 || uid == ::geteuid();
@@ -231,7 +206,7 @@ bool is_of_mounter(const FuseCall& call) {
 Answered get_xattr(FuseCall call, std::string name, size_t size) {
   if (name == kDrainXattr && is_of_mounter(call)) call.system.drain();
   if (name == kStatusXattr || name == kDrainXattr)
-    co_return answer_value(call, call.device.status(), size);
+    co_return call.answer_value(call.device.status(), size);
   // The kernel asks for the access list of each directory in a path.
   call.device.calls.set_stand_in(call.id, [call] {
     const std::optional<InodeView> last = call.system.last_attributes(call.ino);
@@ -240,12 +215,12 @@ Answered get_xattr(FuseCall call, std::string name, size_t size) {
     return has_none;
   });
   DFS_AWAIT_VALUE(const std::string value, call.system.get_xattr(call.who(), call.ino, name));
-  co_return answer_value(call, value, size);
+  co_return call.answer_value(value, size);
 }
 
 Answered list_xattrs(FuseCall call, size_t size) {
   DFS_AWAIT_VALUE(const std::string names, call.system.list_xattrs(call.who(), call.ino));
-  co_return answer_value(call, names, size);
+  co_return call.answer_value(names, size);
 }
 
 Answered change_xattr(FuseCall call, Xattr xattr, XattrAction action) {
@@ -307,6 +282,46 @@ Result<void> FuseCall::answer_attributes(const InodeView& view) const {
   struct stat attributes = stat_of(view.info);
   attributes.st_ino = node;
   return sent(fuse_reply_attr(request, &attributes, seconds_of(view.lasts)));
+}
+
+Result<void> FuseCall::answer_room(const RoomReply& room) const {
+  struct statvfs told {};
+  told.f_bsize = told.f_frsize = kStatfsBlockBytes;
+  told.f_blocks = room.bytes / kStatfsBlockBytes;
+  told.f_bfree = told.f_bavail = room.bytes_free / kStatfsBlockBytes;
+  told.f_files = room.files;
+  told.f_ffree = room.files_free;
+  told.f_namemax = kNameBytesMax;
+  return sent(fuse_reply_statfs(request, &told));
+}
+
+Result<void> FuseCall::answer_value(const std::string& value, size_t size) const {
+  if (size == 0) return sent(fuse_reply_xattr(request, value.size()));
+  if (size < value.size()) return posix_error(ERANGE);
+  return sent(fuse_reply_buf(request, value.data(), value.size()));
+}
+
+void DirectoryAnswer::add_dots(Ino own, Ino parent) {
+  if (position_ == 0) add(".", {own, FileType::directory}, {});
+  if (position_ == 1) add("..", {parent, FileType::directory}, {});
+}
+
+bool DirectoryAnswer::has_room_for(const std::string& name) const {
+  return fuse_add_direntry_plus(call_.request, nullptr, 0, name.c_str(), nullptr, 0) <=
+         size_ - used_;
+}
+
+void DirectoryAnswer::add(const std::string& name, const InodeInfo& info,
+                          const std::optional<InodeView>& view) {
+  buffer_.resize(size_);
+  fuse_entry_param entry = view ? call_.entry_of(*view) : fuse_entry_param{};
+  if (!view) entry.attr = call_.stat_of(info);
+  used_ += fuse_add_direntry_plus(call_.request, &buffer_[used_], size_ - used_, name.c_str(),
+                                  &entry, ++position_);
+}
+
+Result<void> DirectoryAnswer::send() const {
+  return sent(fuse_reply_buf(call_.request, buffer_.data(), used_));
 }
 
 void add_name_calls(fuse_lowlevel_ops& operations) {

@@ -35,9 +35,13 @@ Answered wait_for(Signal& signal) {
 }  // namespace
 
 void FuseDevice::inherit() {
-  InheritedHandles handles = system.inherit(keeping_.restarts);
-  for (auto& [number, handle] : handles.files) files[number] = std::move(handle);
-  directories = std::move(handles.directories);
+  if (!past.is_whole_mount()) {
+    InheritedHandles handles = system.inherit(keeping_.restarts);
+    for (auto& [number, handle] : handles.files) files[number] = std::move(handle);
+    directories = std::move(handles.directories);
+  }
+  past.inherit();
+  past_handles.inherit();
   takes_over_ = true;
 }
 
@@ -50,11 +54,12 @@ void FuseDevice::take_over() {
     kernel_calls_.repeat_last_answer(descriptor_);
     for (const uint64_t id : kernel_calls_.waiting()) repeat(id);
   }
-  system.take_over([this] {
+  const auto go_on = [this] {
     takes_over_ = false;
     taken_over_.notify();
     for (const uint64_t id : std::exchange(held_back_, {})) repeat(id);
-  });
+  };
+  past.is_whole_mount() ? go_on() : system.take_over(go_on);
 }
 
 void FuseDevice::repeat(uint64_t id) {

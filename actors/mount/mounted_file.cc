@@ -1,5 +1,7 @@
 #include "actors/mount/mounted_file.h"
 
+#include "actors/mount/read_stream.h"
+
 #include <sys/stat.h>
 
 namespace dfs::mount {
@@ -258,18 +260,7 @@ Task<Result<uint64_t>> MountedFile::seek(uint64_t offset, bool data) {
     DFS_AWAIT(pages.collect_dirty(offset));
     DFS_AWAIT(commits.flush());
   }
-  const uint64_t size = info_.size;
-  if (offset >= size) co_return posix_error(ENXIO);
-  if (info_.holes == 0) co_return data ? offset : size;
-  while (offset < size) {
-    DFS_AWAIT_VALUE(const std::vector<SliceRun> runs, slices.runs({offset, size - offset}));
-    for (const SliceRun& run : runs) {
-      if (run.is_hole() != data) co_return offset;
-      offset += run.length;
-    }
-  }
-  if (data) co_return posix_error(ENXIO);
-  co_return size;
+  co_return DFS_AWAIT(seek_in(slices, info_, offset, data));
 }
 
 }  // namespace dfs::mount

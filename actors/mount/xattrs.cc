@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "actors/client/local_attributes.h"
-#include "actors/mount/file_system.h"
+#include "actors/mount/xattrs.h"
 #include "messages/doors/buckets.h"
 
 namespace dfs::mount {
@@ -13,10 +13,6 @@ namespace {
 
 constexpr std::string_view kAccessAcl = "system.posix_acl_access";
 constexpr std::string_view kDefaultAcl = "system.posix_acl_default";
-
-bool is_acl(const std::string& name) {
-  return name == kAccessAcl || name == kDefaultAcl;
-}
 
 LookUp lists_of(Ino ino, const Who& who) {
   return {.at = {ino}, .as = who.as, .lists = true};
@@ -32,6 +28,35 @@ std::vector<AclEntry> swapped(std::vector<AclEntry> acl, const FileSystem& syste
 
 }  // namespace
 
+bool is_acl(const std::string& name) {
+  return name == kAccessAcl || name == kDefaultAcl;
+}
+
+Result<std::string> acl_value(const StatReply& inode, const std::string& name,
+                              const FileSystem& system) {
+  const std::vector<AclEntry>& acl = name == kAccessAcl ? inode.acl : inode.default_acl;
+  if (acl.empty()) return posix_error(ENODATA);
+  return acl_for_kernel(swapped(acl, system));
+}
+
+Result<std::string> xattr_value(XattrList list, const std::string& name) {
+  for (Xattr& xattr : list.xattrs) {
+    if (xattr.name == name) return std::move(xattr.value.bytes);
+  }
+  return posix_error(ENODATA);
+}
+
+std::string xattr_names(StatReply inode, const Caller& as) {
+  if (!inode.acl.empty()) inode.xattrs.emplace_back(kAccessAcl);
+  if (!inode.default_acl.empty()) inode.xattrs.emplace_back(kDefaultAcl);
+  const bool is_root = as.named && as.uid == 0;
+  std::string names;
+  for (const std::string& name : inode.xattrs) {
+    if (is_root || !name.starts_with("trusted.")) names += name + '\0';
+  }
+  return names;
+}
+
 Task<Result<std::string>> FileSystem::get_xattr(Who who, Ino ino, std::string name) {
   if (!is_acl(name) && bad_xattr(name) != nullptr) co_return posix_error(EOPNOTSUPP);
   // The kernel asks before writes, which must not wait for the heads.
@@ -43,30 +68,18 @@ Task<Result<std::string>> FileSystem::get_xattr(Who who, Ino ino, std::string na
   if (ino == root() && is_away()) co_return posix_error(EIO);
   if (is_acl(name)) {
     DFS_AWAIT_VALUE(const StatReply reply, ask_about(ino, lists_of(ino, who)));
-    const std::vector<AclEntry>& acl = name == kAccessAcl ? reply.acl : reply.default_acl;
-    if (acl.empty()) co_return posix_error(ENODATA);
-    co_return acl_for_kernel(swapped(acl, *this));
+    co_return acl_value(reply, name, *this);
   }
   DFS_AWAIT_VALUE(XattrList list, ask_about(ino, ReadXattrs{ino, who.as}));
-  for (Xattr& xattr : list.xattrs) {
-    if (xattr.name == name) co_return std::move(xattr.value.bytes);
-  }
-  co_return posix_error(ENODATA);
+  co_return xattr_value(std::move(list), name);
 }
 
 Task<Result<std::string>> FileSystem::list_xattrs(Who who, Ino ino) {
   DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, ino));
-  std::string names;
-  if (!view.info.has_acl && !view.info.has_xattrs) co_return names;
+  if (!view.info.has_acl && !view.info.has_xattrs) co_return std::string();
   if (ino == root() && is_away()) co_return posix_error(EIO);
   DFS_AWAIT_VALUE(StatReply reply, ask_about(ino, lists_of(ino, who)));
-  if (!reply.acl.empty()) reply.xattrs.emplace_back(kAccessAcl);
-  if (!reply.default_acl.empty()) reply.xattrs.emplace_back(kDefaultAcl);
-  const bool is_root = who.as.named && who.as.uid == 0;
-  for (const std::string& name : reply.xattrs) {
-    if (is_root || !name.starts_with("trusted.")) names += name + '\0';
-  }
-  co_return names;
+  co_return xattr_names(std::move(reply), who.as);
 }
 
 Task<Result<void>> FileSystem::set_acl(Who who, ChangeXattr request) {

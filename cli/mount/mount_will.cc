@@ -43,6 +43,8 @@ struct WrittenWill {
     visit("leases", options.settings.leases);
     visit("write_back", options.settings.write_back);
     visit("rescue_directory", options.settings.rescue_directory);
+    visit("snapshots", options.settings.snapshots);
+    visit("at", options.settings.at);
     visit("allow_other", options.kernel.allow_other);
     visit("allow_root", options.kernel.allow_root);
     visit("default_permissions", options.kernel.default_permissions);

@@ -9,6 +9,7 @@
 #include "broker/log.h"
 #include "broker/runtime/process.h"
 #include "cli/command_line.h"
+#include "cli/local/client_file.h"
 #include "cli/local/mount_table.h"
 #include "cli/mount/keeper_link.h"
 #include "cli/mount/libraries.h"
@@ -16,6 +17,7 @@
 #include "cli/mount/mount_keeper.h"
 #include "cli/mount/mount_point.h"
 #include "cli/mount/mount_worker.h"
+#include "cli/parsing/moment.h"
 
 namespace dfs::cli {
 
@@ -36,7 +38,7 @@ constexpr const char* kMountFooter =
     "  mount -t zdfs zdfs:/ /mnt/zdfs\n"
     "  mount -t zdfs zdfs:/films /mnt/films -o ro,config=/etc/zdfs/films.conf";
 
-void add_mount_settings(Settings& settings, MountOptions& options) {
+void add_mount_settings(Settings& settings, MountOptions& options, std::string& moment) {
   mount::MountSettings& mount = options.settings;
   settings.add_duration("patience", mount.patience, "a call fails with EIO after waiting this long",
                         {seconds(1), std::chrono::hours(24 * 7)});
@@ -48,12 +50,23 @@ void add_mount_settings(Settings& settings, MountOptions& options) {
   settings.add("leases", mount.leases, "answer from memory where no other client works");
   settings.add("write-back", mount.write_back,
                "changes are durable after about 1 s, or at fsync; needs leases");
+  settings.add("snapshots", mount.snapshots, "each directory has a hidden .snapshots");
+  settings.add("at", moment, "mount the past, for reading: a snapshot, a time or a log entry");
   settings.add("log-file", options.log_file,
                "log of a mount in the background; default: in ticket-dir");
   settings.add(
       "rescue-dir", mount.rescue_directory,
       "gets files that the cluster does not take; default: in ticket-dir, or in /var/lib for root");
   settings.add("foreground", options.foreground, "stay in the foreground, and log to stderr");
+}
+
+Result<void> choose_moment(const std::string& text, mount::MountSettings& settings) {
+  if (text.empty()) return {};
+  if (settings.write_back) {
+    return Error{Code::usage, "nothing is written to a mount of the past; leave write-back out"};
+  }
+  DFS_VALUE(settings.at, parse_moment_or_snapshot(text, wall_ms()));
+  return {};
 }
 
 // The mount would wait for itself if its own files were inside it.
@@ -99,7 +112,7 @@ Result<bool> check_places(const std::vector<std::string>& places, mount::MountSe
   std::error_code error;
   if (const auto mounted = mount_behind(places[1])) {
     (void)fs::space(mounted->directory, error);
-    if (!error && mounted->path == settings.path) return true;
+    if (!error && mounted->path == settings.path && settings.at.is_now()) return true;
     return Error{Code::exists, mounted->directory +
                                    (error ? " has a mount whose process has ended"
                                           : " has a mount of " + mounted->path) +
@@ -160,7 +173,8 @@ int run_mount(const std::vector<std::string>& words) {
   app.add_flag("--libraries", lists_libraries, "print the files of all libraries that it loads");
   Settings settings(app);
   add_global_settings(settings, context.options);
-  add_mount_settings(settings, options);
+  std::string moment;
+  add_mount_settings(settings, options, moment);
   if (arguments->sloppy) drop_unknown_settings(app, arguments->settings);
   try {
     app.parse(std::vector<std::string>(arguments->settings.rbegin(), arguments->settings.rend()));
@@ -197,6 +211,8 @@ int run_mount(const std::vector<std::string>& words) {
                                           (syncs ? "sync or dirsync" : "leases=off") +
                                           "; leave one out"});
   }
+  if (const auto chosen = choose_moment(moment, options.settings); !chosen)
+    return refuse_mount(chosen.error());
   const Result<bool> mounted = check_places(arguments->places, options.settings);
   if (!mounted) return refuse_mount(mounted.error());
   if (*mounted || arguments->fake) return kExitOk;

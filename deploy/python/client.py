@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import os
+from collections.abc import Iterator
 from typing import Any, BinaryIO
 
 from . import zdfs as core
@@ -12,6 +13,7 @@ from .lines import Fields, SharedClient
 from .transfers import Draft, Version
 
 COPY_FILE = 216
+SET_SNAPSHOT_SCHEDULE, CREATE_SNAPSHOT, DELETE_SNAPSHOT, LIST_SNAPSHOTS = 228, 240, 242, 244
 
 
 class Client(SharedClient):
@@ -79,6 +81,31 @@ class Client(SharedClient):
                 draft.commit()
             finally:
                 draft.discard()
+
+    def create_snapshot(self, name: str, path: str) -> None:
+        """Keeps a directory with all below as it is now. The name is new in the whole cluster."""
+        self.ask(CREATE_SNAPSHOT, name=name, path=path)
+
+    def delete_snapshot(self, name: str) -> None:
+        """Frees what only that snapshot keeps."""
+        self.ask(DELETE_SNAPSHOT, name=name)
+
+    def snapshots(self) -> Iterator[Fields]:
+        """Those that this user can read, the oldest first: name, path, created_ms, scheduled, …"""
+        yield from (page := self.ask(LIST_SNAPSHOTS))["snapshots"]
+        while page["next"]:
+            yield from (page := self.ask(LIST_SNAPSHOTS, after=page["next"]))["snapshots"]
+
+    def schedule_snapshots(self, path: str, *, hours: int = 0, days: int = 0, weeks: int = 0,
+                           months: int = 0, years: int = 0) -> None:
+        """The cluster makes snapshots of the directory, and keeps the first one of so many last
+        hours, days and so on. Without any number the schedule ends, and its snapshots stay."""
+        keep = {"hours": hours, "days": days, "weeks": weeks, "months": months, "years": years}
+        self.ask(SET_SNAPSHOT_SCHEDULE, path=path, keep=keep)
+
+    def restore_file(self, path: str, snapshot: str, target: str | None = None) -> None:
+        """Gives the file, or `target`, the content that it has in the snapshot."""
+        self.ask(COPY_FILE, **{"from": path, "to": target or path, "at": {"snapshot": snapshot}})
 
 
 def _size_of(file: BinaryIO) -> int:

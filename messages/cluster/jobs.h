@@ -24,6 +24,8 @@ inline constexpr JobKind kMove{"move", "old object", true,
                                "moves content to other pools, and out of crowded groups"};
 inline constexpr JobKind kLifecycle{"lifecycle", "version", false,
                                     "removes what the lifecycle rules of buckets have ended"};
+inline constexpr JobKind kSnapshot{"snapshot", "snapshot", false,
+                                   "makes and deletes the snapshots of schedules"};
 inline constexpr JobKind kHistory{"history", "row", false,
                                   "ends former versions when their retention is over"};
 inline constexpr JobKind kForget{"forget", "row", false, "carries out dfsctl history forget"};
@@ -42,9 +44,9 @@ inline constexpr JobKind kIndex{"index", nullptr, false,
 inline constexpr JobKind kGrantKey{"grant-key", nullptr, false,
                                    "finishes a change of the key of grants"};
 
-inline constexpr std::array kAll = {&kPack,   &kRepack, &kMove,  &kLifecycle, &kHistory,
-                                    &kForget, &kRoom,   &kPrune, &kRelease,   &kObjects,
-                                    &kEvents, &kQuotas, &kIndex, &kGrantKey};
+inline constexpr std::array kAll = {&kPack,    &kRepack, &kMove,   &kLifecycle, &kSnapshot,
+                                    &kHistory, &kForget, &kRoom,   &kPrune,     &kRelease,
+                                    &kObjects, &kEvents, &kQuotas, &kIndex,     &kGrantKey};
 
 // Null if no job has that id.
 inline const JobKind* named(std::string_view id) {

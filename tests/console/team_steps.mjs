@@ -203,6 +203,11 @@ export async function keeps_and_shares_a_folder(person, api, { home, group, user
   await press(person, "Delete", "menuitem");
   await confirms(person, "<u>monday");
   await person.text("No snapshots");
+  await person.go(`/snapshots${home}/work`);
+  await press(person, "Schedule");
+  await in_dialog(person, "Save");
+  await is_closed(person);
+  await person.text("Hourly: 24, Daily: 30, Monthly: 12");
 
   await person.go(`/files${home}`);
   await person.row("work").waitFor();

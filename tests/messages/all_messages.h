@@ -38,6 +38,8 @@
 #include "messages/doors/key_events.h"
 #include "messages/doors/mounts.h"
 #include "messages/doors/packs.h"
+#include "messages/doors/past.h"
+#include "messages/doors/schedules.h"
 #include "messages/doors/shared.h"
 #include "messages/doors/shares.h"
 #include "messages/doors/tree_sizes.h"

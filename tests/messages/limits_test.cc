@@ -68,6 +68,9 @@ TEST_SUITE("messages") {
     CHECK(reason<SetXattr>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<GetXattrs>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<CreateSnapshot>([](auto& m) { m.path = "/.."; }) == why);
+    CHECK(reason<SetSnapshotSchedule>([](auto& m) { m.path = "/.."; }) == why);
+    CHECK(reason<OpenPast>([](auto& m) { m.path = "/.."; }) == why);
+    CHECK(reason<LookUpPast>([](auto& m) { m.place.top = "/.."; }) == why);
     CHECK(reason<SetQuota>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<ListQuotas>([](auto& m) { m.path = "/.."; }) == why);
   }

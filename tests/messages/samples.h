@@ -50,6 +50,22 @@ inline void give_special_values(MaintainNode& request) {
 inline void give_special_values(RemoveJoinToken& request) {
   request.hash = "3f9c01aa42b7";
 }
+inline void give_special_values(PastPlace& place) {
+  place.at = {4711};
+  place.top = "/photos";
+}
+inline void give_special_values(LookUpPast& request) {
+  give_special_values(request.place);
+}
+inline void give_special_values(ListPast& request) {
+  give_special_values(request.place);
+}
+inline void give_special_values(ReadPastXattrs& request) {
+  give_special_values(request.place);
+}
+inline void give_special_values(ReadPastSlices& request) {
+  give_special_values(request.place);
+}
 inline void give_special_values(ListQuotas& request) {
   request.below = "/photos";
 }

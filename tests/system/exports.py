@@ -58,6 +58,10 @@ def samba_exports_a_mount(t):
     write_bytes(t.path("smb.conf"), (f"[global]\n{places}log file = /run/log\n"
                                      "interfaces = 127.0.0.1\nload printers = no\n"
                                      + settings_in_page("[share]", server / "share")).encode())
+    other.run("mkdir share/past; echo monday > share/past/f; echo gone > share/past/removed")
+    other.cluster.ctl("snapshot", "create", "monday", "/share/past")
+    other.run("echo tuesday > share/past/f; rm share/past/removed")
+    [moment] = os.listdir(other / "share/past/.snapshots/.by-time")
     run_alone(t, server, f"""
         printf 'secret\\nsecret\\n' | smbpasswd -c smb.conf -s -a nobody
         smbd -s smb.conf
@@ -66,8 +70,13 @@ def samba_exports_a_mount(t):
         smb 'mkdir d; put sent d/new; rename d/new f; rmdir d; get large large'
         echo first > {other / 'share/g'}; smb 'get g got'
         echo second version > {other / 'share/new'}; mv {other / 'share/new'} {other / 'share/g'}
-        smb 'get g got'""")
+        smb 'get g got'
+        smb 'allinfo past/f' > versions
+        smb 'get {moment}/past/f previous; get {moment}/past/removed removed'""")
     check_files(t, other)
+    check(moment.encode() in read_bytes(t.path("versions")), "the list of Previous Versions")
+    check_equal(read_bytes(t.path("previous")) + read_bytes(t.path("removed")), b"monday\ngone\n",
+                "two Previous Versions")
 
 
 @test

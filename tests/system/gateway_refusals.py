@@ -46,7 +46,8 @@ OF_OWNERS = [
     ("DELETE", BOX, None), ("DELETE", BOX + VERSION, None), ("POST", BOX + VERSION, None),
     ("PUT", BOX + "/documents/cors", element("CORSConfiguration", element(
         "CORSRule", AllowedOrigin="*", AllowedMethod="GET"))),
-    ("POST", "snapshots", {"path": OUTSIDE, "name": "kept"})]
+    ("POST", "snapshots", {"path": OUTSIDE, "name": "kept"}),
+    ("PUT", "snapshot-schedules", {"path": OUTSIDE, "keep": {"days": 7}})]
 S3_BODIES = {
     "tagging": element("Tagging", element("TagSet")),
     "delete": element("Delete", element("Object", Key="out/file")),

@@ -67,6 +67,13 @@ def check_append_to_privileged_program(mount, _):
         check(not os.listxattr(program.fileno()), "an append leaves the capabilities")
 
 
+def check_snapshots(cluster, mount, top):
+    mount.run("mkdir kept; echo old > kept/f")
+    cluster.ctl("snapshot", "create", top[1:], top + "/kept")
+    mount.run(f"""echo new > kept/f; cp kept/.snapshots/{top[1:]}/f kept/f; test $(cat kept/f) = old
+        if rm kept/.snapshots/*/f; then exit 1; fi; mkdir kept/.snapshots; rm -r kept""")
+
+
 @test
 @separate_daemons
 def pages_and_random_calls_are_right_on_this_kernel(t):
@@ -79,6 +86,7 @@ def pages_and_random_calls_are_right_on_this_kernel(t):
         for each in (check_append_after_read, check_overwrite_beside_mapping,
                      check_unlock_after_munmap, check_append_to_privileged_program):
             each(mode.rig.mounts["A"], mode.rig.mounts["B"])
+        check_snapshots(cluster, mode.rig.mounts["A"], top)
         runner = Runner(mode)
         for seed in range(1, 1 + (FULL_SEEDS if t.full else SEEDS)):
             if failure := runner.run_seed(seed):

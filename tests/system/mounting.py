@@ -52,10 +52,10 @@ def send(pids, number):
 
 
 class Mount:
-    """`mount / "a"` is the local path of a. `prefix` goes before the command. `program` is a
-    mount.zdfs that runs in place of dfsctl."""
+    """`mount / "a"` is the local path of a. `prefix` goes before the command, and `flags` behind
+    it. `program` is a mount.zdfs that runs in place of dfsctl."""
 
-    def __init__(self, cluster, *options, path="/", prefix=(), program=None):
+    def __init__(self, cluster, *options, path="/", prefix=(), program=None, flags=()):
         need_fuse()
         self.cluster = cluster
         context = cluster.context
@@ -67,7 +67,7 @@ class Mount:
         context.at_end(self.end)
         self.log = os.path.join(cluster.directory, "log", name + ".log")
         command = [program] if program else [os.path.join(context.bin, "dfsctl"), "mount"]
-        Run([*prefix, *command, path, self.directory,
+        Run([*prefix, *command, *flags, path, self.directory,
              "-o", ",".join([f"log-file={self.log}", *options])],
             context.directory, cluster.environment).finish()
         status = self.listed()["status"]

@@ -215,6 +215,11 @@ def keeps_snapshots(ada, ben):
     ben.api("POST", "snapshots", body={"path": "/home", "name": "all"}, wanted=403)
     ben.api("DELETE", "snapshots", wanted=403, id=made["/home/ada"])
     ada.api("DELETE", "snapshots", id=made["/home/ada"])
+    for person, days, wanted in (ben, 7, 403), (ada, 1001, 400), (ada, 7, 200):
+        order = {"path": "/home/ada", "keep": {"days": days}}
+        person.api("PUT", "snapshot-schedules", body=order, wanted=wanted)
+    check_equal([[each["keep"]["days"] for each in person.api("GET", "snapshot-schedules")
+                  .json["schedules"]] for person in (ada, ben)], [[7], []], "the schedules")
 
 
 def shares_with_a_group(team, ada, ben, eva):

@@ -96,6 +96,8 @@ export const event_messages = {
   event_segment_fenced: ["A node stopped using a damaged part of a disk", "一个节点已停用磁盘的损坏部分"],
   event_snapshot_created: ["Snapshot {snapshot} of {path} created", "已创建 {path} 的快照 {snapshot}"],
   event_snapshot_deleted: ["Snapshot {snapshot} of {path} deleted", "已删除 {path} 的快照 {snapshot}"],
+  event_snapshot_schedule_removed: ["The schedule of {path} ended", "{path} 的快照计划已结束"],
+  event_snapshot_schedule_set: ["{path} got a schedule of snapshots", "已为 {path} 设置快照计划"],
   event_storage_recovered: ["A node has checked its disks after a start", "一个节点启动后已检查其磁盘"],
   event_table_damaged: ["The table of head {head} is damaged", "主节点 {head} 的表已损坏"],
   event_table_replaced: ["Head {head} has fetched a good table", "主节点 {head} 已获取完好的表"],

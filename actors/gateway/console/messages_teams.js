@@ -59,12 +59,23 @@ export const team_messages = {
   delete_snapshot_text: ["This destroys the files of {path} that only this snapshot still keeps. " +
     "The present files stay.", "这将销毁 {path} 中仅由此快照保留的文件。当前文件保持不变。"],
   in_snapshot: ["In the snapshot “{name}”", "快照“{name}”中的状态"],
+  keep_days: ["Daily", "每天"],
+  keep_hours: ["Hourly", "每小时"],
+  keep_months: ["Monthly", "每月"],
+  keep_weeks: ["Weekly", "每周"],
+  keep_years: ["Yearly", "每年"],
   make_snapshot: ["Create snapshot", "创建快照"],
   no_snapshots: ["No snapshots", "没有快照"],
   restore_folder: ["Restore the folder", "恢复文件夹"],
   restore_snapshot_text: ["All files of the snapshot come back into {path}. Their present " +
     "content becomes an old version. Files that came later stay.",
   "快照中的所有文件将恢复到 {path}。它们的当前内容会成为历史版本。之后新增的文件保持不变。"],
+  schedule_keeps: ["The schedule of {path} keeps these snapshots. {kept}.",
+    "{path} 的计划保留以下快照。{kept}。"],
+  snapshot_schedule: ["Schedule", "计划"],
+  snapshot_schedule_text: ["The cluster creates snapshots by itself, and keeps so many of each " +
+    "kind. It deletes no others. With 0 everywhere the schedule ends, and its snapshots stay.",
+  "集群会自动创建快照，并按下列数量保留各类快照，不会删除其他快照。全部填 0 则结束计划，已有快照保留。"],
   snapshot_text: ["A snapshot keeps a folder and all in it as it is now, until you delete it.",
     "快照会保留文件夹及其全部内容的当前状态，直到您删除它。"],
   snapshots: ["Snapshots", "快照"],

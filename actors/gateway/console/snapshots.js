@@ -1,6 +1,6 @@
 // The snapshots of a folder, of those below it, and of those that contain it.
 
-import { address, ask, get, post, remove } from "./api.js";
+import { address, ask, get, post, put, remove } from "./api.js";
 import { ask_for, ask_to_destroy, text_field } from "./dialog.js";
 import { h } from "./dom.js";
 import { empty } from "./empty.js";
@@ -14,6 +14,9 @@ import { t } from "./text.js";
 import { toast } from "./toast.js";
 import { show_view, still } from "./views.js";
 
+const periods = ["hours", "days", "weeks", "months", "years"];
+const usual_keep = { hours: 24, days: 30, weeks: 0, months: 12, years: 0 };
+
 export function snapshots_page(main, { place, session, signal }) {
   const folder = place.path;
   document.title = `${t("snapshots")} · ZDFS`;
@@ -25,17 +28,23 @@ export function snapshots_page(main, { place, session, signal }) {
 }
 
 async function snapshots_view(folder, session, signal, again) {
-  const [{ snapshots }, info] = await Promise.all([get(address("snapshots"), signal),
+  const [{ snapshots }, { schedules }, info] = await Promise.all([
+    get(address("snapshots", "", { path: folder }), signal),
+    get(address("snapshot-schedules"), signal),
     get(address("stat", folder), signal).catch(() => null)]); // a snapshot outlives its folder
-  const rows = snapshots.filter(({ path }) => is_within(path, folder) || is_within(folder, path));
+  const covering = schedules.filter(({ path }) => is_within(folder, path));
+  const own_schedule = covering.find(({ path }) => path === folder);
   const owns = info && (session.admin || info.uid === session.uid);
   // Of a snapshot of a folder above, only this folder counts here.
   const place_in = ({ path }) => (is_within(path, folder) ? path : folder);
   return [
     owns ? h("div", { class: "tools" }, h("button", { class: "primary",
-      onclick: () => make_snapshot(folder).then(again) }, icon("plus"), t("make_snapshot")))
+      onclick: () => make_snapshot(folder).then(again) }, icon("plus"), t("make_snapshot")),
+    h("button", { onclick: () => set_schedule(folder, own_schedule).then(again) },
+      t("snapshot_schedule")))
       : h("p", { class: "faint" }, t("snapshots_of_owner")),
-    rows.length === 0 ? empty("camera", t("no_snapshots"), t("snapshot_text"))
+    ...covering.map(schedule_line),
+    snapshots.length === 0 ? empty("camera", t("no_snapshots"), t("snapshot_text"))
       : table(t("snapshots"), [
         [t("name"), (each) => h("div", { class: "wraps" }, h("a", { class: "inline",
           href: link_to("files", place_in(each), { at: `snapshot:${each.id}` }) }, each.name),
@@ -44,8 +53,26 @@ async function snapshots_view(folder, session, signal, again) {
         [t("user"), ({ by }) => by || "–"],
         [t("actions"), (each) => menu_button({ label: t("more_about", { name: each.name }),
           icon: "more", quiet: true }, () => actions_on_snapshot(each, place_in(each), again))],
-      ], rows.reverse(), ({ id }) => id),
+      ], snapshots.reverse(), ({ id }) => id),
   ];
+}
+
+function schedule_line({ path, keep, trouble }) {
+  const kept = periods.filter((period) => keep[period] > 0)
+    .map((period) => `${t(`keep_${period}`)}: ${keep[period]}`).join(", ");
+  return h("p", { class: trouble ? "refused" : "faint" }, t("schedule_keeps", { path, kept }),
+    trouble && ` ${trouble}`);
+}
+
+function set_schedule(path, schedule) {
+  const keep = schedule?.keep ?? usual_keep;
+  const fields = periods.map((period) => h("label", {}, h("span", {}, t(`keep_${period}`)),
+    h("input", { name: period, type: "number", min: 0, max: 1000, value: String(keep[period]),
+      required: true })));
+  return ask_for({ title: t("snapshot_schedule"), text: t("snapshot_schedule_text"),
+    button: t("save"), fields,
+    send: (typed) => put(address("snapshot-schedules"), { path,
+      keep: Object.fromEntries(periods.map((period) => [period, Number(typed[period])])) }) });
 }
 
 function make_snapshot(path) {

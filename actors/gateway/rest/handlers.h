@@ -162,6 +162,8 @@ Answered delete_bucket_version(Call call);
 Answered list_folder_snapshots(Call call);
 Answered make_folder_snapshot(Call call);
 Answered delete_folder_snapshot(Call call);
+Answered list_folder_schedules(Call call);
+Answered set_folder_schedule(Call call);
 Answered show_history(Call call);
 Answered restore_entry(Call call);
 Answered list_trash(Call call);

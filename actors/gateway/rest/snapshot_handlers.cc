@@ -1,4 +1,6 @@
 // Snapshots of folders. The routes with ?at= read them and restore from them.
+#include "actors/client/ask.h"
+#include "actors/client/snapshot_lists.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/team_views.h"
 #include "messages/crypto/hashes.h"
@@ -22,24 +24,23 @@ std::string without_ending(const std::string& id) {
   return has_ending ? id.substr(0, cut) : id;
 }
 
-Task<Result<FolderSnapshots>> readable_snapshots(Client& client) {
+Task<Result<FolderSnapshots>> readable_snapshots(Client& client, ListSnapshots request) {
+  DFS_AWAIT_VALUE(const std::vector<SnapshotView> found, all_snapshots(client, request));
   FolderSnapshots all;
-  LogIndex after = 0;
-  do {
-    DFS_AWAIT_VALUE(const SnapshotList page, client.snapshots(after));
-    for (const SnapshotView& each : page.snapshots) {
-      all.snapshots.push_back(
-          {each.name, without_ending(each.name), each.path, each.created_ms, each.by, each.uid});
-    }
-    after = page.next;
-  } while (after != 0);
+  for (const SnapshotView& each : found) {
+    all.snapshots.push_back({each.name, without_ending(each.name), each.path, each.created_ms,
+                             each.by, each.uid, each.scheduled});
+  }
   co_return all;
 }
 
 }  // namespace
 
 Answered list_folder_snapshots(Call call) {
-  co_return answer_of(DFS_AWAIT(readable_snapshots(call.client())));
+  DFS_CO_VALUE(const std::string path, path_of_text(call.request->parameter("path")));
+  const ListSnapshots request{.below = path, .above = true};
+  if (const char* why = request.invalid()) co_return Error{Code::bad_name, why};
+  co_return answer_of(DFS_AWAIT(readable_snapshots(call.client(), request)));
 }
 
 Answered make_folder_snapshot(Call call) {
@@ -52,7 +53,8 @@ Answered make_folder_snapshot(Call call) {
   }
   const ResolvePath request{given};
   DFS_AWAIT_VALUE(const std::string path, call.client().resolve(request));
-  DFS_AWAIT_VALUE(const FolderSnapshots known, readable_snapshots(call.client()));
+  const ListSnapshots in_folder{.below = path};
+  DFS_AWAIT_VALUE(const FolderSnapshots known, readable_snapshots(call.client(), in_folder));
   for (const FolderSnapshot& each : known.snapshots) {
     if (each.path != path || each.name != order.name) continue;
     co_return Error{Code::exists, "this folder has a snapshot of that name; take another name"};
@@ -69,6 +71,19 @@ Answered delete_folder_snapshot(Call call) {
   DFS_CO_VALUE(const std::string id, path_of_text(call.request->parameter("id")));
   if (const char* why = bad_snapshot_name(id)) co_return Error{Code::invalid, why};
   co_return answer_of(DFS_AWAIT(call.client().delete_snapshot(id)));
+}
+
+Answered list_folder_schedules(Call call) {
+  DFS_AWAIT_VALUE(std::vector<SnapshotSchedule> all, all_snapshot_schedules(call.client()));
+  co_return json_response(FolderSchedules{std::move(all)});
+}
+
+Answered set_folder_schedule(Call call) {
+  DFS_AWAIT_VALUE(const ScheduleOrder order, body_as<ScheduleOrder>(call));
+  DFS_CO_VALUE(const std::string path, path_of_text(order.path));
+  const SetSnapshotSchedule request{path, order.keep};
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  co_return answer_of(DFS_AWAIT(ask_monitor(call.client(), request)));
 }
 
 }  // namespace dfs::gateway

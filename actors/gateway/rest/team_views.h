@@ -6,6 +6,7 @@
 
 #include "actors/gateway/rest/client_settings.h"
 #include "messages/doors/buckets.h"
+#include "messages/doors/schedules.h"
 #include "messages/quotas.h"
 
 namespace dfs::gateway {
@@ -139,11 +140,22 @@ struct FolderSnapshot {
   int64_t created_ms = 0;
   std::string by;
   uint32_t uid = 0;  // of the folder's owner
-  DFS_FIELDS(id, name, path, created_ms, by, uid)
+  bool scheduled = false;
+  DFS_FIELDS(id, name, path, created_ms, by, uid, scheduled)
 };
 struct FolderSnapshots {
   std::vector<FolderSnapshot> snapshots;  // the oldest first
   DFS_FIELDS(snapshots)
+};
+struct ScheduleOrder {
+  std::string path;
+  KeptPeriods keep = {};  // all 0: the schedule ends
+  const char* invalid() const { return path.empty() ? "path is missing" : nullptr; }
+  DFS_FIELDS(path, keep)
+};
+struct FolderSchedules {
+  std::vector<SnapshotSchedule> schedules;
+  DFS_FIELDS(schedules)
 };
 
 }  // namespace dfs::gateway

@@ -24,31 +24,15 @@ Result<size_t> count_snapshots(Rows& rows) {
 }
 
 Result<void> check_name(VersionedRows& rows, const std::string& name) {
-  auto named = rows.get<SnapshotNameRow>(keys::snapshot_name(name));
-  if (!named) return named.error();
-  if (*named) {
-    return Error{Code::exists,
-                 "there is a snapshot " + shown(name) + " already; take another name, or delete it",
-                 {{"snapshot", name}}};
-  }
-  const auto count = count_snapshots(rows);
-  if (!count) return count.error();
-  const size_t most = rows.level() < kServersLevel ? kFormerSnapshotsMax : kSnapshotsMax;
-  if (*count < most) {
-    return check_share_of_user<SnapshotRow>(
-        rows, {keys::kSnapshot, most, "snapshots", "delete one that is not needed"}, *count,
-        [&](const SnapshotRow& row) { return !row.deleted && row.by_uid == rows.requester().uid; });
-  }
-  return Error{Code::too_large,
-               "there are " + std::to_string(most) +
-                   " snapshots, which is the most that there may be; delete one that is not needed",
-               {{"limit", std::to_string(most)}}};
+  DFS_VALUE(const auto named, rows.get<SnapshotNameRow>(keys::snapshot_name(name)));
+  if (!named) return {};
+  return Error{Code::exists,
+               "there is a snapshot " + shown(name) + " already; take another name, or delete it",
+               {{"snapshot", name}}};
 }
 
 bool is_asked_for(const SnapshotRow& row, const ListSnapshots& request, const Requester& who) {
-  if (row.deleted || !check_within(who, row.path)) return false;
-  return request.below.empty() || is_within(row.path, request.below) ||
-         (request.above && is_within(request.below, row.path));
+  return !row.deleted && check_within(who, row.path) && request.asks_for(row.name, row.path);
 }
 
 // Sets `next` if more follow.
@@ -81,46 +65,77 @@ Result<std::vector<Snapshot>> page_of_snapshots(Rows& rows, const ListSnapshots&
 
 }  // namespace
 
-Result<CreateSnapshotReply> create_snapshot(VersionedRows& rows, const CreateSnapshot& request) {
-  const Requester& who = rows.requester();
-  DFS_CHECK(check_changes(who, request.path));
+Result<SnapshotRow> draft_snapshot(Rows& rows, const std::string& path, const Requester& who) {
   SnapshotRow row;
-  auto place = find_place(rows, request.path, who, &row.way);
-  if (!place) return place.error();
-  if (!place->entry) return no_such_path(request.path);
-  if (!place->is_directory()) {
+  DFS_VALUE(const Place place, find_place(rows, path, who, &row.way));
+  if (!place.entry) return no_such_path(path);
+  if (!place.is_directory()) {
     return error_at(Code::not_directory,
-                    "a snapshot is of a directory with all below, not of a file", request.path);
+                    "a snapshot is of a directory with all below, not of a file", path);
   }
-  row.ino = place->entry->ino;
-  auto inode = rows.require<InodeRow>(keys::inode(row.ino));
-  if (!inode) return inode.error();
-  if (!owns(who, *inode)) {
-    return not_allowed(who, *inode, "may not make a snapshot of", "owner", request.path);
-  }
-  DFS_CHECK(check_name(rows, request.name));
-  LeaseGuard::note_whole_tree(rows, row.ino);
-  DFS_CHECK(finish_all_versions(rows));
-  row.name = request.name;
-  row.path = request.path;
-  row.created_ms = rows.time_ms();
-  row.uid = inode->uid;
+  row.ino = place.entry->ino;
+  DFS_VALUE(const InodeRow inode, rows.require<InodeRow>(keys::inode(row.ino)));
+  if (!owns(who, inode))
+    return not_allowed(who, inode, "may not make a snapshot of", "owner", path);
+  row.path = path;
+  row.uid = inode.uid;
   row.by_uid = who.uid;
   row.by = who.user;
+  return row;
+}
+
+Result<void> check_room_for_snapshot(VersionedRows& rows) {
+  DFS_VALUE(const size_t count, count_snapshots(rows));
+  const size_t most = rows.level() < kServersLevel ? kFormerSnapshotsMax : kSnapshotsMax;
+  if (count < most) {
+    return check_share_of_user<SnapshotRow>(
+        rows, {keys::kSnapshot, most, "snapshots", "delete one that is not needed"}, count,
+        [&](const SnapshotRow& row) { return !row.deleted && row.by_uid == rows.requester().uid; });
+  }
+  return Error{Code::too_large,
+               "there are " + std::to_string(most) +
+                   " snapshots, which is the most that there may be; delete one that is not needed",
+               {{"limit", std::to_string(most)}}};
+}
+
+Result<void> add_snapshot(VersionedRows& rows, SnapshotRow row) {
+  DFS_CHECK(check_name(rows, row.name));
+  LeaseGuard::note_whole_tree(rows, row.ino);
+  DFS_CHECK(finish_all_versions(rows));
+  row.created_ms = rows.time_ms();
   row.indexed = rows.level() >= kServersLevel;
   index_snapshot(rows, {rows.index(), row});
   rows.put(keys::snapshot(rows.index()), row);
-  rows.put(keys::snapshot_name(request.name), SnapshotNameRow{rows.index()});
-  rows.note("snapshot-created", {{"snapshot", request.name}, {"path", request.path}});
-  return CreateSnapshotReply{rows.receipt()};
+  rows.put(keys::snapshot_name(row.name), SnapshotNameRow{rows.index()});
+  rows.note("snapshot-created", {{"snapshot", row.name}, {"path", row.path}});
+  return {};
 }
 
 // Its name is free at once. The row stays until what only it kept is forgotten.
+void drop_snapshot(VersionedRows& rows, Snapshot snapshot) {
+  SnapshotRow& row = snapshot.row;
+  row.deleted = true;
+  unindex_snapshot(rows, snapshot);
+  rows.note("snapshot-deleted", {{"snapshot", row.name}, {"path", row.path}});
+  rows.erase<SnapshotNameRow>(keys::snapshot_name(row.name));
+  rows.put(keys::snapshot(snapshot.index), std::move(row));
+}
+
+Result<CreateSnapshotReply> create_snapshot(VersionedRows& rows, const CreateSnapshot& request) {
+  DFS_CHECK(check_changes(rows.requester(), request.path));
+  DFS_VALUE(SnapshotRow row, draft_snapshot(rows, request.path, rows.requester()));
+  DFS_CHECK(check_name(rows, request.name));  // also when there is no room
+  DFS_CHECK(check_room_for_snapshot(rows));
+  row.name = request.name;
+  DFS_CHECK(add_snapshot(rows, std::move(row)));
+  return CreateSnapshotReply{rows.receipt()};
+}
+
 Result<DeleteSnapshotReply> delete_snapshot(VersionedRows& rows, const DeleteSnapshot& request) {
   const Requester& who = rows.requester();
   auto snapshot = find_snapshot(rows, request.name);
   if (!snapshot) return snapshot.error();
-  SnapshotRow& row = snapshot->row;
+  const SnapshotRow& row = snapshot->row;
   DFS_CHECK(check_changes(who, row.path));
   if (!who.admin && who.uid != row.uid && who.uid != row.by_uid) {
     return Error{
@@ -129,11 +144,7 @@ Result<DeleteSnapshotReply> delete_snapshot(VersionedRows& rows, const DeleteSna
             "; ask them or an administrator to delete it",
         {{"reason", reason::kRights}, {"right", "owner"}, {"owner", std::to_string(row.uid)}}};
   }
-  row.deleted = true;
-  unindex_snapshot(rows, *snapshot);
-  rows.note("snapshot-deleted", {{"snapshot", row.name}, {"path", row.path}});
-  rows.put(keys::snapshot(snapshot->index), std::move(row));
-  rows.erase<SnapshotNameRow>(keys::snapshot_name(request.name));
+  drop_snapshot(rows, std::move(*snapshot));
   return DeleteSnapshotReply{rows.receipt()};
 }
 
@@ -150,7 +161,8 @@ Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request, Lo
     if (!seen && seen.code() != Code::denied) return seen.error();
     const bool is_own = who.uid == row.uid || who.uid == row.by_uid;
     if (seen && (is_own || may(who, seen->inode, kMayRead))) {
-      list.snapshots.push_back({row.name, row.path, each.index, row.created_ms, row.by, row.uid});
+      list.snapshots.push_back(
+          {row.name, row.path, each.index, row.created_ms, row.by, row.uid, row.schedule != 0});
     }
   }
   return list;

@@ -14,6 +14,14 @@
 
 namespace dfs {
 
+// The row for a snapshot of this directory, if `who` may make one. It lacks a name and a time.
+Result<SnapshotRow> draft_snapshot(Rows& rows, const std::string& path, const Requester& who);
+// `too_large` unless the requester may add a snapshot.
+Result<void> check_room_for_snapshot(VersionedRows& rows);
+// Keeps the state after this command. `exists` if the name is taken.
+Result<void> add_snapshot(VersionedRows& rows, SnapshotRow row);
+void drop_snapshot(VersionedRows& rows, Snapshot snapshot);
+
 // Which former values snapshots need.
 class Pins {
  public:

@@ -23,6 +23,7 @@ LeaderJobs::LeaderJobs(const World& world)
     : runner_(world.head),
       upkeep_(world.head, runner_, world.uploads, world.mounts),
       lifecycles_(world.head),
+      scheduler_(world.head),
       yield_(world.head, world.space),
       copier_(world.head, world.store, world.grants, world.pool_keys, world.uploads),
       packer_(world.head, copier_, world.pool_keys),
@@ -33,6 +34,7 @@ LeaderJobs::LeaderJobs(const World& world)
 void LeaderJobs::begin_work() {
   upkeep_.begin_work();
   runner_.run(lifecycles_);
+  runner_.run(scheduler_);
   runner_.run(yield_);
   runner_.run(packer_);
   runner_.run(repacker_);
@@ -52,6 +54,9 @@ void LeaderJobs::applied(const Command& command, const std::vector<Event>& event
       return runner_.wake(job::kQuotas);
     case Type::ForgetHistory:
       return runner_.wake(job::kForget);
+    case Type::SetSnapshotSchedule:
+      return runner_.wake(job::kSnapshot);
+    case Type::FollowSchedule:
     case Type::DeleteSnapshot:
       yield_.snapshot_deleted();
       return runner_.wake(job::kHistory);

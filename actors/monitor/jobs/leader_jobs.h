@@ -7,6 +7,7 @@
 #include "actors/monitor/jobs/mover.h"
 #include "actors/monitor/jobs/packer.h"
 #include "actors/monitor/jobs/repacker.h"
+#include "actors/monitor/jobs/scheduler.h"
 #include "actors/monitor/jobs/upkeep.h"
 
 namespace dfs {
@@ -49,6 +50,7 @@ class LeaderJobs {
   JobRunner runner_;
   Upkeep upkeep_;
   Lifecycles lifecycles_;
+  SnapshotScheduler scheduler_;
   HistoryYield yield_;
   PackCopier copier_;
   Packer packer_;

@@ -46,6 +46,10 @@ Result<ListReply> read_directory(Rows& rows, const ReadDirectory& request, const
 
 Result<XattrList> read_xattrs(Rows& rows, const ReadXattrs& request, const Requester& who) {
   DFS_VALUE(const Located found, locate(rows, At{request.ino}, who));
+  return readable_xattrs(rows, found, who);
+}
+
+Result<XattrList> readable_xattrs(Rows& rows, const Found& found, const Requester& who) {
   DFS_VALUE(const auto row, rows.get<XattrRow>(keys::xattrs(found.ino)));
   XattrList list{row.value_or(XattrRow()).xattrs};
   hide_xattrs(who, list.xattrs);

@@ -88,20 +88,27 @@ Result<void> set_held(VersionedRows& rows, MountId mount, Ino ino, bool held) {
                {{"reason", reason::kLocks}}};
 }
 
-Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request) {
-  const Requester& who = rows.requester();
-  OpenMountReply reply{0, {}, who.uid, who.gid, others_of(who), who.read_only, rows.receipt()};
-  reply.level = rows.level();
+Result<MountRoot> find_mount_root(Rows& rows, const At& at, const Requester& who) {
+  OpenMountReply reply{0, {}, who.uid, who.gid, others_of(who), who.read_only};
   // A token for others has no rights itself, and an administrator chose its directory.
   Requester finder = who;
   finder.admin = reply.others == ForOthers::all ||
-                 (reply.others == ForOthers::not_root && request.root.path == who.below);
-  DFS_VALUE(const Located root, locate(rows, request.root, finder));
+                 (reply.others == ForOthers::not_root && at.path == who.below);
+  DFS_VALUE(Located root, locate(rows, at, finder));
   DFS_CHECK(check_no_link(root.inode.type, root.path));
   if (root.inode.type != FileType::directory) {
     return error_at(Code::not_directory, "only a directory can be mounted", root.path);
   }
   DFS_VALUE(reply.root, full_info_of(rows, root.ino, root.inode));
+  return MountRoot{std::move(root.path), std::move(reply)};
+}
+
+Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request) {
+  const Requester& who = rows.requester();
+  DFS_VALUE(MountRoot root, find_mount_root(rows, request.root, who));
+  OpenMountReply& reply = root.reply;
+  reply.receipt = rows.receipt();
+  reply.level = rows.level();
   DFS_VALUE(const bool indexed, begin_name_index(rows));
   if (!indexed) return reply;
   DFS_CHECK(count_mounts(rows, 1));

@@ -46,4 +46,11 @@ Result<void> take_returned_locks(VersionedRows& rows, MountId mount, const Retur
 Result<bool> reaches_as_far(Rows& rows, const Requester& who, const std::string& below,
                             const std::string& mounted);
 
+struct MountRoot {
+  std::string path;
+  OpenMountReply reply;  // without a session
+};
+// The directory, if the ticket may mount it.
+Result<MountRoot> find_mount_root(Rows& rows, const At& at, const Requester& who);
+
 }  // namespace dfs

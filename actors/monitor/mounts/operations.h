@@ -41,6 +41,7 @@ Result<Pruned> clear_mounts(VersionedRows& rows, const ClearMounts& request);
 Result<StatReply> look_up(Rows& rows, const LookUp& request, const Requester& who);
 Result<ListReply> read_directory(Rows& rows, const ReadDirectory& request, const Requester& who);
 Result<XattrList> read_xattrs(Rows& rows, const ReadXattrs& request, const Requester& who);
+Result<XattrList> readable_xattrs(Rows& rows, const Found& found, const Requester& who);
 // The space of all disks of a class, before it is divided by the copies.
 using RawRoom = std::function<RoomReply(const std::string& disk_class)>;
 // `heads` tells their room.

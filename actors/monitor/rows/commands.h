@@ -386,4 +386,12 @@ struct Done {
   DFS_FIELDS()
 };
 
+// Makes the snapshot that the schedule of this path is due for, and deletes some that it no longer
+// keeps. The reply is Pruned.
+struct FollowSchedule {
+  std::string path;
+  uint32_t limit = 64;
+  DFS_MESSAGE(FollowSchedule, path, limit)
+};
+
 }  // namespace dfs

@@ -313,9 +313,10 @@ struct SnapshotRow {
   uint32_t uid = 0;  // whose the directory was
   uint32_t by_uid = 0;
   std::string by;
-  bool deleted = false;  // what it kept is being let go of
-  bool indexed = false;  // history/snapshot_index.h
-  DFS_FIELDS(name, path, ino, way, created_ms, uid, by_uid, by, deleted, indexed)
+  bool deleted = false;   // what it kept is being let go of
+  bool indexed = false;   // history/snapshot_index.h
+  LogIndex schedule = 0;  // ScheduleRow::id of the schedule that has made it
+  DFS_FIELDS(name, path, ino, way, created_ms, uid, by_uid, by, deleted, indexed, schedule)
 };
 
 // That the directory in the key has a retention.

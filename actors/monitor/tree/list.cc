@@ -27,9 +27,14 @@ Result<ListReply> list(Rows& rows, const List& request, const Requester& who) {
   if (!directory->is_directory()) {
     return error_at(Code::not_directory, "not a directory", request.path);
   }
-  const auto whole = check_readable(rows, directory->entry->ino, who, request.path);
+  return list_entries(rows, directory->entry->ino, request, who);
+}
+
+Result<ListReply> list_entries(Rows& rows, Ino directory, const List& request,
+                               const Requester& who) {
+  const auto whole = check_readable(rows, directory, who, request.path);
   if (!whole) return whole.error();
-  const std::string prefix = keys::entries(directory->entry->ino);
+  const std::string prefix = keys::entries(directory);
   // The first key behind `after` is `after` with a NUL, which no name contains.
   std::string from = prefix + request.after;
   if (!request.after.empty()) from.push_back('\0');

@@ -40,6 +40,9 @@ Result<StatReply> stat_of(Rows& rows, Found found, const Requester& who);
 void hide_xattrs(const Requester& who, std::vector<Xattr>& xattrs);
 // Whoever may read the directory and not search it is told names and types alone.
 Result<ListReply> list(Rows& rows, const List& request, const Requester& who);
+// The same for a directory that the caller has found.
+Result<ListReply> list_entries(Rows& rows, Ino directory, const List& request,
+                               const Requester& who);
 Result<ResolvePathReply> resolve_path(Rows& rows, const ResolvePath& request, const Requester& who);
 Result<XattrList> get_xattrs(Rows& rows, const GetXattrs& request, const Requester& who);
 Result<TreeSizes> get_tree_sizes(Rows& rows, const GetTreeSizes& request, const Requester& who);

@@ -45,6 +45,11 @@ Task<Result<void>> MountSession::open() {
   co_return Error{Code::timeout, "the heads still index all names for the first mount; try later"};
 }
 
+void MountSession::open_without_session(OpenMountReply opened) {
+  opened_ = std::move(opened);
+  note();
+}
+
 void MountSession::note() {
   note_ = notebook.write(SessionNote{opened_, client_.bus().address(), client_.bus().brokers()});
 }

@@ -21,6 +21,8 @@ struct MountSettings {
   bool leases = true;
   bool write_back = false;
   std::string rescue_directory = {};  // on this machine, for files that the cluster does not take
+  bool snapshots = true;              // each directory has .snapshots
+  Moment at = {};                     // the mount shows this moment, and has no session
 
   bool is_exact() const { return attributes_last == Duration::zero(); }
 };
@@ -31,6 +33,7 @@ class MountSession {
       : client_(client), settings_(settings) {}
 
   Task<Result<void>> open();
+  void open_without_session(OpenMountReply opened);  // for a mount of the past
   // The heads have ended this session: calls `on_end` and opens another. Many may call it at once.
   Task<Result<void>> replace(MountId ended);
   std::function<void()> on_end;

@@ -5,7 +5,7 @@
 
 #include "actors/mount/kept/notebook.h"
 #include "actors/mount/status/mount_status.h"
-#include "messages/doors/mounts.h"
+#include "messages/doors/past.h"
 
 namespace dfs::mount {
 
@@ -35,6 +35,8 @@ enum class NoteKind : uint8_t {
   lease = 21,
   losses = 30,
   lost_file = 31,
+  past_view = 32,
+  past_file = 33,
 };
 
 // What a change is made for: a call of the kernel, or a commit of writes. 0: it may apply twice.
@@ -262,6 +264,27 @@ struct NameNote {
 struct RemovedNote {
   InodeInfo info = {};
   DFS_NOTE(removed, info)
+};
+
+// A directory with all below it, at one moment (past_views.h).
+struct PastView {
+  uint64_t slot = 0;
+  uint64_t parent = 0;  // the kernel's number for the hidden directory that has it
+  Moment at = {};
+  std::string top = {};
+  Ino top_ino = 0;
+  bool is_snapshot = true;  // else a program may still amend a version of that moment
+  bool operator==(const PastView&) const = default;
+  DFS_NOTE(past_view, slot, parent, at, top, top_ino, is_snapshot)
+};
+// A PastFile.
+struct PastFileNote {
+  uint64_t handle = 0;
+  uint64_t node = 0;
+  PastPlace place = {};
+  Caller as = {};
+  InodeInfo info = {};
+  DFS_NOTE(past_file, handle, node, place, as, info)
 };
 
 #undef DFS_NOTE

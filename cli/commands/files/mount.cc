@@ -15,6 +15,7 @@
 #include "broker/proc_folder.h"
 #include "cli/commands.h"
 #include "cli/local/mount_table.h"
+#include "cli/parsing/moment.h"
 #include "cli/terminal/programs.h"
 #include "cli/views/explain.h"
 #include "messages/doors/mounts.h"
@@ -85,6 +86,13 @@ int tell_of_mount(Context& context, const std::string& done, const LocalMount& m
   return context.status();
 }
 
+// A word of its own, because the name of a snapshot may have a comma.
+std::string moment_flag(const Moment& at) {
+  if (!at.snapshot.empty()) return "--at=snapshot:" + at.snapshot;
+  if (at.index != 0) return "--at=entry:" + std::to_string(at.index);
+  return "--at=time:" + machine_time(std::min(at.time_ms, wall_ms()));
+}
+
 int mount_directory(Context& context, const MountChoice& choice) {
   if (choice.directory.empty()) {
     return context.fail("",
@@ -96,9 +104,10 @@ int mount_directory(Context& context, const MountChoice& choice) {
   const std::string directory = std::filesystem::absolute(choice.directory, error);
   const bool is_made =
       choice.makes_directory && std::filesystem::create_directories(directory, error);
-  const int status =
-      run_helper(context, {mount_program(), *path, directory, "-o", with_commas(choice.options)},
-                 settings_for_mount(context));
+  std::vector<std::string> command = {mount_program(), *path, directory, "-o",
+                                      with_commas(choice.options)};
+  if (!context.at.is_now()) command.push_back(moment_flag(context.at));
+  const int status = run_helper(context, command, settings_for_mount(context));
   if (is_made && status != kExitOk) std::filesystem::remove(directory, error);
   const auto mounted = mount_at(directory);
   return status == kExitOk && mounted ? tell_of_mount(context, "mounted", *mounted) : status;
@@ -305,13 +314,15 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
 void declare_mount_commands(Command dfsctl) {
   Command mount =
       dfsctl.add("mount", "mount a directory, so that every program can use it",
-                 {"dfsctl mount /photos ~/photos", "dfsctl mount / /mnt/zdfs -o ro,patience=1m"});
+                 {"dfsctl mount /photos ~/photos", "dfsctl mount / /mnt/zdfs -o ro,patience=1m",
+                  "dfsctl mount --at monday /project ~/monday"});
   MountChoice& wanted = mount.runs(mount_directory);
   mount.option("PATH", wanted.path, "a directory of the cluster");
   mount.option("DIR", wanted.directory, "a directory of this machine");
   mount.option("-o,--options", wanted.options, "as for mount.zdfs --help, with commas")
       .repeatable();
   mount.flag("--mkdir", wanted.makes_directory, "make the local directory if it is missing");
+  add_at_option(mount);
   Command list = mount
                      .add("list", "show the mounts of this machine, and who waits for them",
                           {"dfsctl mount list"})

@@ -47,7 +47,9 @@ dfs_test_suite(monitor
   history/events_test.cc
   history/forget_test.cc
   history/history_test.cc
+  history/past_reads_test.cc
   history/past_test.cc
+  history/schedules_test.cc
   history/snapshots_test.cc
   jobs/job_runner_test.cc
   leader/classes_test.cc

@@ -60,6 +60,14 @@ const std::set<Type> kServedForSettings = {
     Type::ListSettings, Type::ChangeSettings, Type::GetOwnSettings,    Type::ReportGateway,
     Type::GetHeadAlarm, Type::NoteOutage,     Type::TestHealthWebhook, Type::TryLogIns,
     Type::GetTrends,    Type::ShareTrends};
+const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
+                                            Type::ListSnapshotSchedules,
+                                            Type::OpenPast,
+                                            Type::FindSnapshots,
+                                            Type::LookUpPast,
+                                            Type::ListPast,
+                                            Type::ReadPastXattrs,
+                                            Type::ReadPastSlices};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
 const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool};
 
@@ -165,12 +173,13 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 139);
+    CHECK(understood.size() == 147);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
                              kServedForPacks.contains(type) || kServedForMoves.contains(type) ||
                              kServedForMaintenance.contains(type) ||
+                             kServedForSnapshots.contains(type) ||
                              kServedForSettings.contains(type);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }

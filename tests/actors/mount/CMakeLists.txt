@@ -10,6 +10,7 @@ dfs_test_suite(mount
   name_checks_test.cc
   names_test.cc
   notebook_test.cc
+  past_test.cc
   program_paths_test.cc
   sessions_test.cc
   tree_cache_test.cc

@@ -1,0 +1,44 @@
+// The questions of mounts about the past (messages/doors/past.h).
+#pragma once
+
+#include "actors/monitor/rows/cluster_view.h"
+#include "actors/monitor/tree/tree.h"
+#include "messages/doors/past.h"
+#include "messages/key_wrap.h"
+
+namespace dfs {
+
+// One question. `who` acts for its caller already.
+class PastReads {
+ public:
+  // `last`: the last entry that the table has seen.
+  PastReads(Rows& rows, LogIndex last, const Requester& who)
+      : rows_(rows), last_(last), who_(who) {}
+
+  // `last_ms`: the time of that entry.
+  Result<PastOpened> open(const OpenPast& request, int64_t last_ms);
+  Result<SnapshotsFound> find_snapshots(const FindSnapshots& request);
+  Result<StatReply> look_up(const LookUpPast& request);
+  Result<ListReply> list(const ListPast& request);
+  Result<XattrList> read_xattrs(const ReadPastXattrs& request);
+  // The objects of the answer have no grants yet.
+  Result<SliceList> read_slices(const ReadPastSlices& request, const ClusterView& cluster,
+                                const Unwrap& unwrap);
+
+ private:
+  // Calls `answer(then, found)` with the rows and the inode of that moment.
+  template <class Answer>
+  auto answer_about(const PastPlace& place, const Answer& answer);
+  Result<Found> find_below_top(Rows& then, const PastPlace& place);
+  Result<Found> climb_to_top(Rows& then, const PastPlace& place, Ino top);
+  Result<std::vector<LogIndex>> candidates(const FindSnapshots& request, const std::string& path);
+  // Nothing if the snapshot has no directory there that the caller could reach.
+  Result<std::optional<InodeInfo>> reach(LogIndex snapshot, const std::string& path,
+                                         size_t depth_of_root);
+
+  Rows& rows_;
+  const LogIndex last_;
+  const Requester& who_;
+};
+
+}  // namespace dfs

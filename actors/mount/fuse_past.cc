@@ -1,0 +1,204 @@
+// The kernel's calls about the past. Each one stands in front of its twin for the present.
+#include <unistd.h>
+
+#include "actors/mount/fuse_call.h"
+#include "actors/mount/status/mount_status.h"
+
+namespace dfs::mount {
+
+namespace {
+
+fuse_lowlevel_ops& present_calls() {
+  static fuse_lowlevel_ops calls{};
+  return calls;
+}
+
+bool is_past(const FuseCall& call) {
+  return call.device.past.has(call.node);
+}
+
+Answered look_up_past(FuseCall call, std::string name) {
+  PastTree& past = call.device.past;
+  const Who who = call.who();
+  const auto view = DFS_AWAIT(!is_past(call) ? past.look_up_hidden(who, call.ino, name)
+                              : name == "."  ? past.attributes(who, call.node)
+                              : name == ".." ? past.look_up_parent(who, call.node)
+                                             : past.look_up(who, call.node, name));
+  co_return call.answer_entry(view);
+}
+
+Answered get_past_attributes(FuseCall call, fuse_file_info*) {
+  const Result<InodeView> view = DFS_AWAIT(call.device.past.attributes(call.who(), call.node));
+  if (view) co_return call.answer_attributes(*view);
+  const std::optional<InodeView> open = call.device.past_handles.attributes_of_open(call.node);
+  co_return open ? call.answer_attributes(*open) : view.error();
+}
+
+Answered check_past_access(FuseCall call, int rights) {
+  const auto allowed = DFS_AWAIT(call.device.past.check_access(call.who(), call.node, rights & 7));
+  co_return call.answer(allowed);
+}
+
+Answered read_past_link(FuseCall call) {
+  DFS_AWAIT_VALUE(const InodeView view, call.device.past.attributes(call.who(), call.node));
+  co_return sent(fuse_reply_readlink(call.request, view.info.target.c_str()));
+}
+
+Answered get_past_room(FuseCall call) {
+  if (call.device.past.is_whole_mount()) co_return call.answer_room({});
+  DFS_AWAIT_VALUE(const RoomReply room, call.system.room(call.who(), call.system.root()));
+  co_return call.answer_room(room);
+}
+
+// df(1) opens the root, also while the cluster is away. Each read of it checks the rights.
+Answered open_past_directory(FuseCall call, fuse_file_info*) {
+  if (!call.device.serves_all_users && call.node != call.system.root()) {
+    DFS_AWAIT_OK(call.device.past.check_access(call.who(), call.node, R_OK));
+  }
+  fuse_file_info opened{};
+  opened.fh = call.id;
+  co_return sent(fuse_reply_open(call.request, &opened));
+}
+
+Answered read_past_directory(FuseCall call, size_t size, off_t position, fuse_file_info* file) {
+  const std::shared_ptr<PastListing> listing = call.device.past_handles.listing(file->fh);
+  DirectoryAnswer answer(call, size, position);
+  DFS_AWAIT_VALUE(const auto entries,
+                  listing->read(call.device.past, call.who(), call.node, answer.first_entry()));
+  answer.add_dots(call.node, call.node);
+  for (const PastEntry& entry : entries) {
+    if (!answer.has_room_for(entry.name)) break;
+    answer.add(entry.name, {entry.view.node, entry.view.info.type},
+               entry.has_attributes ? std::optional(entry.view) : std::nullopt);
+  }
+  co_return answer.send();
+}
+
+Answered get_past_xattr(FuseCall call, std::string name, size_t size) {
+  DFS_AWAIT_VALUE(const std::string value, call.device.past.get_xattr(call.who(), call.node, name));
+  co_return call.answer_value(value, size);
+}
+
+Answered list_past_xattrs(FuseCall call, size_t size) {
+  DFS_AWAIT_VALUE(const std::string names, call.device.past.list_xattrs(call.who(), call.node));
+  co_return call.answer_value(names, size);
+}
+
+Answered open_past_file(FuseCall call, fuse_file_info* file) {
+  const OpenMode mode = open_mode_of(file->flags);
+  DFS_AWAIT_OK(call.device.past_handles.open_file(call.id, call.who(), call.node, mode));
+  fuse_file_info opened{};
+  opened.fh = call.id;
+  co_return sent(fuse_reply_open(call.request, &opened));
+}
+
+Answered read_past_bytes(FuseCall call, size_t size, off_t offset, fuse_file_info* file) {
+  const std::shared_ptr<PastFile> open = call.device.past_handles.file(file->fh);
+  const FileRange range{static_cast<uint64_t>(offset), size};
+  DFS_AWAIT_VALUE(std::vector<Payload> pieces, open->read(range));
+  co_return call.answer_bytes(std::move(pieces));
+}
+
+Answered seek_in_past(FuseCall call, off_t offset, int whence, fuse_file_info* file) {
+  const std::shared_ptr<PastFile> open = call.device.past_handles.file(file->fh);
+  DFS_AWAIT_VALUE(const uint64_t found,
+                  open->seek(static_cast<uint64_t>(offset), whence == SEEK_DATA));
+  co_return sent(fuse_reply_lseek(call.request, static_cast<off_t>(found)));
+}
+
+Answered test_past_lock(FuseCall call, fuse_file_info*, struct flock*) {
+  struct flock none {};
+  none.l_type = F_UNLCK;
+  co_return sent(fuse_reply_lock(call.request, &none));
+}
+
+Answered release_past(FuseCall call, fuse_file_info* file) {
+  call.device.past_handles.release(file->fh);
+  co_return call.answer({});
+}
+
+bool is_for_past(const FuseCall& call, const char* name) {
+  return is_past(call) || call.device.past.hides(name);
+}
+
+// The mount itself answers these two.
+bool is_of_past(const FuseCall& call, std::string_view xattr, size_t) {
+  return is_past(call) && xattr != kStatusXattr && xattr != kDrainXattr;
+}
+
+// `flow` serves the operation `name` of libfuse where `applies` holds for the call and its
+// arguments.
+#define DFS_PAST_CALL_IF(operations, name, applies, flow)                     \
+  (operations).name = [](fuse_req_t request, fuse_ino_t node, auto... rest) { \
+    const FuseCall call(request, node);                                       \
+    if (!(applies)) return present_calls().name(request, node, rest...);      \
+    call.start(#name, flow(call, rest...));                                   \
+  }
+#define DFS_PAST_CALL(operations, name, flow) \
+  DFS_PAST_CALL_IF(operations, name, is_past(call), flow)
+
+}  // namespace
+
+void add_past_calls(fuse_lowlevel_ops& operations) {
+  present_calls() = operations;
+  DFS_PAST_CALL_IF(operations, lookup, is_for_past(call, rest...), look_up_past);
+  DFS_PAST_CALL_IF(operations, getxattr, is_of_past(call, rest...), get_past_xattr);
+  DFS_PAST_CALL(operations, getattr, get_past_attributes);
+  DFS_PAST_CALL(operations, access, check_past_access);
+  DFS_PAST_CALL(operations, readlink, read_past_link);
+  DFS_PAST_CALL(operations, statfs, get_past_room);
+  DFS_PAST_CALL(operations, opendir, open_past_directory);
+  DFS_PAST_CALL(operations, readdirplus, read_past_directory);
+  DFS_PAST_CALL(operations, releasedir, release_past);
+  DFS_PAST_CALL(operations, listxattr, list_past_xattrs);
+  DFS_PAST_CALL(operations, open, open_past_file);
+  DFS_PAST_CALL(operations, read, read_past_bytes);
+  DFS_PAST_CALL(operations, lseek, seek_in_past);
+  DFS_PAST_CALL(operations, getlk, test_past_lock);
+  DFS_PAST_CALL(operations, release, release_past);
+}
+
+// Nobody writes in the past, so each lock is granted. After EXDEV, the kernel copies a range
+// itself.
+std::optional<int> FuseDevice::plain_answer_in_past(std::span<const char> message) const {
+  const auto& header = *reinterpret_cast<const fuse_in_header*>(message.data());
+  const bool is_there = past.has(header.nodeid);
+  // The requests to rename and to link both begin with the other node.
+  const auto is_other_there = [&] {
+    uint64_t other = 0;
+    std::memcpy(&other, &message[sizeof header], sizeof other);
+    return past.has(other);
+  };
+  const auto when = [](bool holds, int error) {
+    return holds ? std::optional(error) : std::nullopt;
+  };
+  switch (header.opcode) {
+    case FUSE_SETATTR:
+    case FUSE_SETXATTR:
+    case FUSE_REMOVEXATTR:
+    case FUSE_CREATE:
+    case FUSE_MKNOD:
+    case FUSE_MKDIR:
+    case FUSE_SYMLINK:
+    case FUSE_UNLINK:
+    case FUSE_RMDIR:
+      return when(is_there, EROFS);
+    case FUSE_RENAME:
+    case FUSE_RENAME2:
+      return when(is_there || is_other_there(), EROFS);
+    case FUSE_LINK:
+      return is_there ? EROFS : when(is_other_there(), EXDEV);
+    case FUSE_COPY_FILE_RANGE:
+      return when(is_there, EXDEV);
+    case FUSE_FLUSH:
+    case FUSE_FSYNC:
+    case FUSE_FSYNCDIR:
+    case FUSE_SETLK:
+    case FUSE_SETLKW:
+      return when(is_there, 0);
+    default:
+      return std::nullopt;
+  }
+}
+
+}  // namespace dfs::mount
