@@ -6,6 +6,7 @@
 #include <set>
 
 #include "broker/backoff.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -308,6 +309,11 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline,
       if (outcome->reply) count_detour(service, outcome->reply->header);
       auto final = judge(std::move(outcome->reply), outcome->index, patience);
       if (final) co_return std::move(*final);
+      // Large content takes long to come from a vault. The head says so only while it does come.
+      if (patience.last.has_reason(reason::kFetching)) {
+        patience.end = std::max(patience.end, bus_.now() + deadline);
+        attempts.go_on_until(patience.end);
+      }
       if (!again_at && !given_up) again_at = pause_after(patience);
     }
     if (!again_at) {

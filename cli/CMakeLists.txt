@@ -18,6 +18,7 @@ dfs_library(dfs_cli
   local/introduction.cc
   local/key_copy.cc
   local/key_file.cc
+  local/kit_file.cc
   local/local_cache.cc
   local/mount_table.cc
   local/security_options.cc
@@ -55,7 +56,8 @@ dfs_library(dfs_cli
   views/top_view.cc
   views/trace_view.cc
   views/tree_view.cc
-  views/user_directory.cc)
+  views/user_directory.cc
+  views/vault_view.cc)
 target_link_libraries(dfs_cli
   PUBLIC dfs_broker dfs_client
   PRIVATE dfs_grant dfs_join_token dfs_random dfs_session dfs_sheets dfs_ticket CLI11::CLI11)
@@ -78,9 +80,11 @@ add_executable(dfsd
   daemon/open_outside.cc
   daemon/own_address.cc
   daemon/own_head.cc
+  daemon/s3_bucket.cc
   daemon/server.cc
   daemon/server_clients.cc
   daemon/server_founding.cc
+  daemon/server_from_vault.cc
   daemon/server_home.cc
   daemon/server_joining.cc
   daemon/server_plan.cc
@@ -90,6 +94,7 @@ add_executable(dfsd
 target_link_libraries(dfsd PRIVATE
   dfs_allocator dfs_cli dfs_agent dfs_gateway dfs_join_token dfs_lock dfs_monitor dfs_outside
   dfs_replica dfs_session dfs_storage dfs_disk dfs_broker CLI11::CLI11)
+target_include_directories(dfsd PRIVATE ${CURL_INCLUDE_DIRS})  # daemon/s3_bucket.cc loads it
 
 # The client's commands, for its program and for what looks at all of them. The files that include
 # CLI11 come first, so that one unit of a joined build compiles it.
@@ -134,6 +139,7 @@ dfs_library(dfs_commands
   commands/cluster/tasks.cc
   commands/cluster/top.cc
   commands/cluster/trace.cc
+  commands/cluster/vault.cc
   commands/files/buckets.cc
   commands/files/cache.cc
   commands/files/copy.cc

@@ -11,7 +11,7 @@ build=(
   libzmq3-dev cppzmq-dev libmsgpack-cxx-dev libspdlog-dev libcli11-dev doctest-dev
   librocksdb-dev libisal-dev libssl-dev libsodium-dev libjemalloc-dev libunistring-dev
   libedit-dev libmicrohttpd-dev libgnutls28-dev libexpat1-dev libfuse3-dev fuse3
-  libcurl4-gnutls-dev python3
+  libcurl4-gnutls-dev libzstd-dev python3
   libldap-dev libjose-dev libjansson-dev libcsv-dev
   dpkg-dev file
 )

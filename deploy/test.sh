@@ -147,7 +147,7 @@ system_tests() { # STEP FLAG…
 
 simulations() { # STEP PROGRAM SEEDS FLAG…
   local kind seeds
-  for kind in group locks cluster mounts buckets archive codes everything foresight; do
+  for kind in group locks cluster mounts buckets archive codes everything foresight vault; do
     seeds=(--seeds "$3" "${@:4}")
     [[ $kind != foresight || $# -gt 3 ]] || seeds+=(--once)
     lines "$1-$kind" nice -n 19 "$2" --kind "$kind" "${seeds[@]}"

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "messages/cluster/vault_status.h"
 #include "messages/disk_classes.h"
 #include "messages/endings.h"
 #include "messages/heads.h"
@@ -365,10 +366,11 @@ struct ClusterStatus {
   MaintenanceStatus maintenance = {};
   std::vector<GatewayStatus> gateways = {};
   std::vector<std::string> warnings = {};  // they leave the health as it is
+  VaultStatus vault = {};
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
               freshness, content, authentication, denied, secure, refused, endings, archive,
-              incarnation, mounts, unsaved_keys, may_fail, maintenance, gateways, warnings)
+              incarnation, mounts, unsaved_keys, may_fail, maintenance, gateways, warnings, vault)
 };
 
 // `stale`: answered by any head, from what it knows.

@@ -16,6 +16,7 @@
 // head-keys-given, keys-exported, keys-saved, join-token-removed,
 // snapshot-schedule-set, snapshot-schedule-removed.
 // Of maintenance: node-maintenance-began, node-maintenance-ended, pool-retired.
+// Of the vault: vault-set, vault-removed, vault-pool-set, vault-taken-over, vault-restored.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,
 // segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up.
 //

@@ -78,6 +78,11 @@ inline constexpr auto kConfirm = "confirm";     // the operator must confirm the
 inline constexpr auto kNodes = "nodes";         // the agent may start no more nodes
 inline constexpr auto kDisk = "disk";           // the agent's disk has too little space
 
+// After a restore from a vault. The cause `objects` has their numbers.
+inline constexpr auto kInVault = "in-vault";   // the content is not on the nodes yet
+inline constexpr auto kFetching = "fetching";  // the same, and it is on its way; keep asking
+inline constexpr auto kLost = "lost";          // the vault does not have it
+
 // This side.
 inline constexpr auto kShorter = "shorter";      // the source file became shorter
 inline constexpr auto kAmbiguous = "ambiguous";  // the text can mean two things

@@ -60,6 +60,9 @@ const std::vector<IncludeRule> kIncludeRules = {
      Words{"messages/", "actors/archive/", "actors/raft/log.h", "actors/replica/"} + kSeams +
          kShared,
      {}},
+    {"actors/vault/",
+     Words{"messages/", "actors/archive/", "actors/replica/", "actors/vault/"} + kSeams + kShared,
+     {"zstd"}},
     {"actors/common/ticket_checker.", Words{"messages/"} + kTicketChecker + kSeams, {}},
     {"actors/common/examination.", Words{"messages/"} + kSeams, {}},
     {"actors/common/node_probe.", Words{"messages/", "actors/common/node_probe.h"} + kSeams, {}},
@@ -67,7 +70,7 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/monitor/",
      Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/",
            "actors/accounts/machine/", "actors/monitor/", "actors/common/examination.h",
-           "actors/client/pack_store.h", "actors/common/node_probe.h"} +
+           "actors/client/pack_store.h", "actors/common/node_probe.h", "actors/vault/"} +
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/lock/",
@@ -127,11 +130,11 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"cli/terminal/line_editor.", {"cli/"}, {"histedit"}},
     {"tests/", {""}, {""}},
 };
-const Words kLibraries = {
-    "msgpack", "isa-l",   "zmq",      "spdlog",   "CLI",        "rocksdb",
-    "doctest", "openssl", "sodium",   "histedit", "microhttpd", "fuse_lowlevel",
-    "expat",   "gnutls",  "unictype", "uninorm",  "unistr",     "curl",
-    "ldap",    "jose",    "jansson",  "csv"};
+const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "CLI",
+                          "rocksdb",    "doctest",       "openssl", "sodium", "histedit",
+                          "microhttpd", "fuse_lowlevel", "expat",   "gnutls", "unictype",
+                          "uninorm",    "unistr",        "curl",    "ldap",   "jose",
+                          "jansson",    "csv",           "zstd"};
 
 Complaints check_includes(const Files& files) {
   Complaints complaints;

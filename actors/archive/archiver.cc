@@ -34,7 +34,7 @@ Archiver::Archiver(const Tools& tools, const Settings& settings, Replica& replic
 
 Archiver::~Archiver() {
   bus_.cancel(timer_);
-  duty_.replica.keep_log_after(std::nullopt);
+  duty_.replica.keep_log_after(LogReader::archive, std::nullopt);
 }
 
 void Archiver::tick() {
@@ -45,7 +45,7 @@ void Archiver::tick() {
   for (const auto& [node, keeper] : keepers_) {
     needed = std::min(needed.value_or(UINT64_MAX), keeper.needs_log_after());
   }
-  duty_.replica.keep_log_after(needed);
+  duty_.replica.keep_log_after(LogReader::archive, needed);
   timer_ = bus_.after(waiting_.empty() ? kTick : kAwaitedTick, [this] { tick(); });
 }
 

@@ -93,6 +93,7 @@ dfs_library(dfs_client
   transfers/upload_commit.cc
   transfers/upload_resume.cc
   transfers/upload_stream.cc
+  recovery/vault_kit.cc
   trees/access_lists.cc
   trees/attributes.cc
   trees/cluster_target.cc

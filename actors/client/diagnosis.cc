@@ -7,6 +7,7 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/cluster_settings.h"
+#include "messages/clocks.h"
 
 namespace dfs {
 
@@ -172,6 +173,24 @@ Diagnoses diagnose_expiry(const Symptoms& symptoms) {
   return found;
 }
 
+Diagnoses diagnose_vault(const Symptoms& symptoms) {
+  const VaultStatus& vault = symptoms.status.vault;
+  if (vault.role != kVaultWriter)
+    return {warning("this cluster writes no vault", "see dfsctl vault status")};
+  const std::string age = span_text(static_cast<int64_t>(vault.age_ms));
+  const std::string lag = vault.point_index == 0 ? "the vault has no point after " + age
+                          : vault.age_ms == 0    ? "the vault is up to date"
+                                                 : "the vault is " + age + " behind";
+  const std::string text = lag + (vault.trouble.empty() ? "" : ": " + vault.trouble);
+  if (vault.age_ms > vault.patience_ms) {
+    return {problem(text, "mend the bucket or the line; dfsctl vault status shows the backlog")};
+  }
+  if (vault.point_index == 0 || !vault.trouble.empty()) {
+    return {warning(text, "dfsctl vault status --wait waits for the next point")};
+  }
+  return {{"", Severity::ok, text}};
+}
+
 Diagnoses diagnose_archive(const Symptoms& symptoms) {
   const ArchiveStatus& archive = symptoms.status.archive;
   if (!archive.kept) {
@@ -275,6 +294,7 @@ constexpr DiagnosedTopic kDiagnosedTopics[] = {
     {"copies", diagnose_copies, "the copies of each block are on different machines"},
     {"expiry", diagnose_expiry, "no token, key or certificate ends within 7 days"},
     {"archive", diagnose_archive, "the storage nodes have a fresh archive of the heads"},
+    {"vault", diagnose_vault, ""},
     {"keys", diagnose_keys, "no keys wait to be saved"},
     {"disks", diagnose_disks, "all data directories are on file systems that sync"}};
 
@@ -303,6 +323,7 @@ std::vector<Diagnosis> diagnose(const Symptoms& symptoms) {
   for (const DiagnosedTopic& topic : kDiagnosedTopics) {
     // Heads of an earlier version do not tell their settings.
     if (topic.diagnose == diagnose_settings && symptoms.settings.heads.empty()) continue;
+    if (topic.diagnose == diagnose_vault && symptoms.status.vault.role.empty()) continue;
     Diagnoses found = topic.diagnose(symptoms);
     if (found.empty()) found.push_back({"", Severity::ok, topic.good});
     for (Diagnosis& each : found) {

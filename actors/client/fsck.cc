@@ -11,6 +11,7 @@
 #include "actors/client/transfers/node_health.h"
 #include "actors/client/trees/tree_walk.h"
 #include "messages/blocks.h"
+#include "messages/reasons.h"
 #include "messages/reclaim.h"
 
 namespace dfs {
@@ -212,7 +213,17 @@ class Fsck {
     Result<FileSurvey> file = DFS_AWAIT(survey_of(checked));
     if (!file) {
       const bool is_closed = checked.is_former() && file.code() == Code::denied;
-      if (!is_closed) note_failure(checked.path, file.error());
+      if (file.error().has_reason(reason::kInVault)) {
+        ++summary_.in_vault;
+      } else if (file.error().has_reason(reason::kLost)) {
+        report({.fault = FsckFault::no_copy,
+                .path = checked.path,
+                .nodes = {},
+                .text = file.error().text,
+                .version = checked.former.version});
+      } else if (!is_closed) {
+        note_failure(checked.path, file.error());
+      }
       co_return std::nullopt;
     }
     co_return std::move(*file);

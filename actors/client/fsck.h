@@ -64,7 +64,8 @@ struct FsckSummary {
   uint64_t versions = 0;      // former ones in buckets; `blocks` and the copies include theirs
   uint64_t files_packed = 0;  // of `files`; they have bytes in packs
   uint64_t packs = 0;         // `blocks` and the copies count each of them once
-  uint64_t former = 0;  // contents that history and snapshots keep; `blocks` leaves theirs out
+  uint64_t former = 0;    // contents that history and snapshots keep; `blocks` leaves theirs out
+  uint64_t in_vault = 0;  // files and versions that a restore has not brought to the nodes yet
 };
 
 struct FsckOptions {

@@ -11,6 +11,8 @@ namespace {
 
 constexpr uint32_t kCopyJobs = 2;
 constexpr Duration kCopyDeadline = std::chrono::seconds(30);  // without any progress
+// The source may pause for minutes, and a large object should not begin again for that.
+constexpr Duration kArrivalDeadline = std::chrono::minutes(10);
 constexpr Duration kHintDeadline = std::chrono::seconds(5);
 constexpr const char* kWhichFile = "; dfsctl fsck names the file";
 
@@ -48,10 +50,46 @@ class StoredBytes : public Source {
   const uint64_t block_;
 };
 
-// A rebuild needs what the first block says of its file. Only the old block has the sealed path.
-Task<Result<FileName>> name_in_first_block(Calls* calls, SliceList list) {
-  const Layout& layout = list.objects.front().layout;
-  for (const GroupRoute& route : list.routes) {
+// The order outlives the upload.
+class ArrivingBytes : public Source {
+ public:
+  explicit ArrivingBytes(const ObjectArrival& order) : order_(order) {}
+
+  uint64_t size() const override { return order_.label.hint.size; }
+  bool seekable() const override { return true; }
+  Result<size_t> read(uint64_t, void*, size_t) override { return size_t{0}; }
+
+  Task<Result<std::string>> fetch(uint64_t offset, size_t size) override {
+    const FileRange range{offset, size};
+    Result<std::string> bytes = DFS_AWAIT(order_.read(range));
+    if (!bytes) co_return Error{Code::conflict, bytes.error().text};  // as in StoredBytes
+    co_return bytes;
+  }
+
+ private:
+  const ObjectArrival& order_;
+};
+
+TransferOptions options_of_copy(uint64_t block_bytes, uint32_t jobs, Duration deadline) {
+  TransferOptions options;
+  options.deadline = deadline;
+  options.jobs = jobs;
+  options.block_bytes = block_bytes;
+  options.lock = {};
+  options.resume = {};
+  return options;
+}
+
+Task<Result<SliceList>> locate_again(const ObjectCopy* order) {
+  co_return order->locate();
+}
+
+}  // namespace
+
+// Only the block has the sealed path.
+Task<Result<ObjectLabel>> label_of_object(Calls* calls, SliceList object) {
+  const Layout& layout = object.objects.front().layout;
+  for (const GroupRoute& route : object.routes) {
     if (route.group != layout.group_of(0)) continue;
     for (const GroupMember& member : route.members) {
       if (!member.up) continue;
@@ -63,31 +101,23 @@ Task<Result<FileName>> name_in_first_block(Calls* calls, SliceList list) {
           calls->call(member.endpoint, storage_address(member.node), request, std::move(call)));
       if (!answer || answer->message.hints.empty()) continue;
       const HintView& hint = answer->message.hints.front();
-      if (hint.found) co_return FileName{hint.path, hint.file};
+      if (hint.found) co_return ObjectLabel{hint.path, hint.file};
     }
   }
-  co_return Error{Code::unavailable, "no node gives the first block of " + list.path + kWhichFile};
+  co_return Error{Code::unavailable,
+                  "no node gives the first block of " + object.path + kWhichFile};
 }
-
-Task<Result<SliceList>> locate_again(const ObjectCopy* order) {
-  co_return order->locate();
-}
-
-}  // namespace
 
 Task<Result<void>> copy_object(Workbench bench, ObjectCopy order) {
   DFS_CO_VALUE(const SliceList list, order.locate());
   const ObjectView& object = list.objects.front();
-  DFS_AWAIT_VALUE(FileName name, name_in_first_block(&bench.calls, list));
+  DFS_AWAIT_VALUE(ObjectLabel label, label_of_object(&bench.calls, list));
+  FileName name{std::move(label.path), std::move(label.hint)};
   name.hint.size = object.size;
   name.hint.block_bytes = object.layout.block_bytes;
   if (name.hint.written_ms == 0) name.hint.written_ms = order.created_ms;
-  TransferOptions options;
-  options.deadline = kCopyDeadline;
-  options.jobs = kCopyJobs;
-  options.block_bytes = object.layout.block_bytes;
-  options.lock = {};
-  options.resume = {};
+  const TransferOptions options =
+      options_of_copy(object.layout.block_bytes, kCopyJobs, kCopyDeadline);
   ReadMemory memory(bench.bus, kPartBytes);
   SliceReader reader(bench, options, memory, [&](FileRange) { return locate_again(&order); });
   Upload upload(bench, std::make_shared<StoredBytes>(reader, order, object), list.path, options);
@@ -96,6 +126,17 @@ Task<Result<void>> copy_object(Workbench bench, ObjectCopy order) {
   const Result<TransferReport> report = DFS_AWAIT(upload.run());
   DFS_AWAIT(sleep(bench.bus, Duration::zero()));  // not on the stack of a flow of `memory`
   if (!report) co_return report.error();
+  co_return Result<void>();
+}
+
+// One stream asks for the bytes in their order.
+Task<Result<void>> store_object(Workbench bench, ObjectArrival order) {
+  Upload upload(bench, std::make_shared<ArrivingBytes>(order),
+                "object " + std::to_string(order.object),
+                options_of_copy(order.label.hint.block_bytes, 1, kArrivalDeadline));
+  upload.make_move({order.object, order.grant, order.pool}, {order.label.path, order.label.hint},
+                   order.commit);
+  DFS_AWAIT_OK(upload.run());
   co_return Result<void>();
 }
 

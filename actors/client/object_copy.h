@@ -1,10 +1,13 @@
-// Copies the stored bytes of an object into another pool, under the same number. It needs no key.
+// Reads and writes the stored bytes of an object, under its own number: for a move to another pool,
+// and for the vault. It needs no key.
 #pragma once
 
 #include <functional>
 #include <string>
 
+#include "broker/calls.h"
 #include "broker/task.h"
+#include "messages/blocks.h"
 #include "messages/doors/slices.h"
 
 namespace dfs {
@@ -25,5 +28,28 @@ struct ObjectCopy {
 };
 
 Task<Result<void>> copy_object(Workbench bench, ObjectCopy order);
+
+// What the first block of an object says of its file. A rebuild needs it.
+struct ObjectLabel {
+  std::string path = {};
+  FileHint hint = {};
+  DFS_FIELDS(path, hint)
+};
+
+// `object` is as ObjectCopy::locate() gives it.
+Task<Result<ObjectLabel>> label_of_object(Calls* calls, SliceList object);
+
+// An object whose bytes come from outside of the cluster.
+struct ObjectArrival {
+  ObjectId object = 0;
+  ObjectLabel label = {};  // its hint has the size, and that of the blocks
+  std::string pool = {};
+  Blob grant = {};  // to write
+  // It gives all bytes of the range. The ranges mostly follow each other.
+  std::function<Task<Result<std::string>>(FileRange)> read = {};
+  std::function<Task<Result<void>>(CommitFile)> commit = {};  // as in ObjectCopy
+};
+
+Task<Result<void>> store_object(Workbench bench, ObjectArrival order);
 
 }  // namespace dfs

@@ -30,20 +30,28 @@ Task<Result<void>> PackStore::copy(ObjectCopy order) {
   return copy_object(tools_->bench(), std::move(order));
 }
 
-Task<Result<std::string>> PackStore::read(SliceList file) {
+Task<Result<void>> PackStore::store(ObjectArrival order) {
+  return store_object(tools_->bench(), std::move(order));
+}
+
+Task<Result<std::vector<Payload>>> PackStore::read(SliceList file, FileRange range) {
   TransferOptions options;
   options.deadline = Duration::zero();  // each copy gets one try
   ReadMemory memory(tools_->bus, kPartBytes);
   SliceReader reader(tools_->bench(), std::move(options), memory,
                      [](FileRange) { return no_more_slices(); });
-  const FileRange all{0, file.info.size};
   reader.learn(0, std::move(file));
-  const Result<std::vector<Payload>> pieces = DFS_AWAIT(reader.read(all, false));
+  Result<std::vector<Payload>> pieces = DFS_AWAIT(reader.read(range, false));
   DFS_AWAIT(sleep(tools_->bus, Duration::zero()));  // not on the stack of a flow of `memory`
-  if (!pieces) co_return pieces.error();
+  co_return pieces;
+}
+
+Task<Result<std::string>> PackStore::read(SliceList file) {
+  const FileRange all{0, file.info.size};
+  DFS_AWAIT_VALUE(const std::vector<Payload> pieces, read(std::move(file), all));
   std::string bytes;
   bytes.reserve(all.length);
-  for (const Payload& piece : *pieces) bytes += piece.view();
+  for (const Payload& piece : pieces) bytes += piece.view();
   co_return bytes;
 }
 

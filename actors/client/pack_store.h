@@ -47,7 +47,10 @@ class PackStore {
   Task<Result<void>> write(PackOrder order);
   // All bytes of a file whose slices the list has, with their grants. It never asks the heads.
   Task<Result<std::string>> read(SliceList file);
+  // The same for a range, without a copy of the bytes.
+  Task<Result<std::vector<Payload>>> read(SliceList file, FileRange range);
   Task<Result<void>> copy(ObjectCopy order);
+  Task<Result<void>> store(ObjectArrival order);
 
  private:
   const std::unique_ptr<BareBench> tools_;

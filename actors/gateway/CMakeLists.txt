@@ -105,6 +105,7 @@ dfs_library(dfs_gateway
   rest/trash_handlers.cc
   rest/tus.cc
   rest/user_handlers.cc
+  rest/vault_handlers.cc
   rest/version_handlers.cc
   rest/views.cc
   rest/visitors.cc

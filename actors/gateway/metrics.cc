@@ -301,6 +301,25 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
           status.refused.floods);
   counter("zdfs_publications_lost_total", "News that a subscriber of the head was too slow for",
           status.refused.lost);
+  if (const VaultStatus& vault = status.vault; !vault.role.empty()) {
+    const auto number = [](auto value) { return static_cast<double>(value); };
+    gauge("zdfs_vault_age_seconds",
+          "The loss of the whole cluster would lose the changes of so long",
+          number(vault.age_ms) / 1000);
+    gauge("zdfs_vault_patience_seconds", "An older vault spoils the health",
+          number(vault.patience_ms) / 1000);
+    gauge("zdfs_vault_point_timestamp_seconds", "The time of the newest point; 0: there is none",
+          number(vault.point_ms) / 1000);
+    gauge("zdfs_vault_replaced", "1 if another cluster has taken the vault over",
+          vault.role == kVaultReplaced ? 1 : 0);
+    gauge("zdfs_vault_bytes", "Content in the vault, before compression", number(vault.bytes));
+    gauge("zdfs_vault_backlog_bytes", "Content that waits for the vault",
+          number(vault.backlog_bytes));
+    gauge("zdfs_vault_away_bytes", "Content that a restore has not brought home yet",
+          number(vault.away_bytes));
+    gauge("zdfs_vault_lost_objects", "Objects that a restore could not bring back",
+          number(vault.lost_objects));
+  }
   if (const ArchiveStatus& archive = status.archive; archive.kept) {
     gauge("zdfs_archive_age_seconds", "The loss of all heads would lose the changes of so long",
           static_cast<double>(archive.age_ms) / 1000);

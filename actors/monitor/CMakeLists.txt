@@ -22,6 +22,7 @@ dfs_library(dfs_monitor
   server_requests.cc
   status.cc
   table_questions.cc
+  vault_requests.cc
   buckets/bucket_quota.cc
   buckets/buckets.cc
   buckets/change_key.cc
@@ -73,6 +74,7 @@ dfs_library(dfs_monitor
   cluster/set_task.cc
   cluster/shortage.cc
   cluster/tolerance.cc
+  content/absent_objects.cc
   content/applier.cc
   content/commit_file.cc
   content/copy_file.cc
@@ -113,6 +115,7 @@ dfs_library(dfs_monitor
   history/trim_events.cc
   history/yield_history.cc
   jobs/carrier.cc
+  jobs/evacuator.cc
   jobs/history_yield.cc
   jobs/job.cc
   jobs/job_runner.cc
@@ -204,6 +207,7 @@ dfs_library(dfs_monitor
   tallies/space_report.cc
   tallies/tallies.cc
   tallies/tree_tallies.cc
+  tallies/vault_ledger.cc
   tree/bucket_rows.cc
   tree/count_quotas.cc
   tree/fences.cc
@@ -234,8 +238,27 @@ dfs_library(dfs_monitor
   tree/version_use.cc
   tree/versioned_rows.cc
   tree/ways.cc
-  tree/xattrs.cc)
+  tree/xattrs.cc
+  vault/checks.cc
+  vault/chunk_window.cc
+  vault/come_back.cc
+  vault/connection.cc
+  vault/errands.cc
+  vault/fetcher.cc
+  vault/inspection.cc
+  vault/lag_watch.cc
+  vault/note_progress.cc
+  vault/object_check.cc
+  vault/object_sender.cc
+  vault/point_maker.cc
+  vault/restore.cc
+  vault/set_vault.cc
+  vault/shapes.cc
+  vault/table_check.cc
+  vault/table_sender.cc
+  vault/vault_jobs.cc
+  vault/writer.cc)
 target_link_libraries(dfs_monitor
   PUBLIC dfs_messages dfs_archive dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
-    dfs_node_probe dfs_ticket_checker
+    dfs_node_probe dfs_ticket_checker dfs_vault
   PRIVATE dfs_client dfs_join_token)

@@ -17,6 +17,16 @@ Result<JudgeBlocksReply> condemning_none(Result<JudgeBlocksReply> reply) {
   return reply;
 }
 
+// The point under way may need an object that has died since its entry. The node asks again later.
+Result<JudgeBlocksReply> sparing_held(const VaultJobs& vault, const JudgeBlocks& request,
+                                      Result<JudgeBlocksReply> reply) {
+  for (size_t i = 0; reply && i < reply->verdicts.size(); ++i) {
+    BlockVerdict& each = reply->verdicts[i];
+    if (each.verdict == Verdict::dead && vault.holds(request.blocks[i].object)) each = {};
+  }
+  return reply;
+}
+
 }  // namespace
 
 void ArchiveRequests::on(const Envelope&, const NodeReport& report) {
@@ -68,8 +78,9 @@ void ArchiveRequests::answer_for_deletion(const Envelope& envelope, Make make, D
 void ArchiveRequests::on(const Envelope& envelope, const JudgeBlocks& request) {
   const auto judge = [this, request] {
     Rows rows(head_.table);
-    if (request.node == 0 || !head_.cluster.rebuilding()) {
-      return reign_->uploads.judge_blocks(rows, request);
+    if (request.node == 0) return reign_->uploads.judge_blocks(rows, request);
+    if (!head_.cluster.rebuilding()) {
+      return sparing_held(reign_->vault, request, reign_->uploads.judge_blocks(rows, request));
     }
     return condemning_none(reign_->uploads.judge_blocks(rows, {0, request.blocks}));
   };

@@ -94,7 +94,8 @@ bool is_late_answer(Type type) {
       Type::HeadPlace,       Type::Pong,           Type::MachineFacts,  Type::ArchiveFiles,
       Type::ArchiveBytes,    Type::ArchiveChanged, Type::PlanFileReply, Type::RenewUploadsReply,
       Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay,  Type::HintList,
-      Type::DaemonSettings,  Type::HeadAlarm,      Type::HealthKept,    Type::Trends};
+      Type::DaemonSettings,  Type::HeadAlarm,      Type::HealthKept,    Type::Trends,
+      Type::VaultChanged};
   return std::ranges::find(kAnswers, type) != std::end(kAnswers);
 }
 
@@ -140,6 +141,7 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       administration(leadership, reign),
       maintenance(leadership, authority),
       archive(leadership, reign, guard, head_start),
+      vault(leadership, reign, machine.lock_rows()),
       heads(leadership, authority, identity, finder),
       status(leadership, reign,
              {identity, started, authority, guard, lock, machine.leases(), lease_counts, news,
@@ -247,7 +249,7 @@ void Monitor::State::lead() {
 }
 
 void Monitor::State::renew_reign() {
-  reign.emplace(Reign::World{leadership, machine, members, grants, pool_keys, pack_store,
+  reign.emplace(Reign::World{leadership, disk, machine, members, grants, pool_keys, pack_store,
                              lease_counts, [this] { status.watch_ailments(); },
                              std::bind_front(&HeadReports::room, &status),
                              std::bind_front(&LeaseRequests::check_room_for_queue, &leases)});
@@ -308,6 +310,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   scope.clear();  // first: a flow may wait inside the restorer
   servers.stop();
   maintenance.stop();
+  vault.stop();
   live_settings.stop();
   health.stop();
   setting_requests.stop();

@@ -24,6 +24,7 @@
 #include "actors/monitor/settings/setting_requests.h"
 #include "actors/monitor/status.h"
 #include "actors/monitor/table_questions.h"
+#include "actors/monitor/vault_requests.h"
 
 namespace dfs {
 
@@ -56,7 +57,7 @@ struct Monitor::State : Service {
   // The parts that have handlers on(), or functions that a row of the table of operations names.
   auto handlers() {
     return std::tie(questions, files, commits, joined, leases, keys, servers, administration,
-                    maintenance, archive, heads, status, setting_requests, health.gateways,
+                    maintenance, archive, vault, heads, status, setting_requests, health.gateways,
                     health.caller, health.alarm, trials, trends);
   }
 
@@ -99,6 +100,7 @@ struct Monitor::State : Service {
   Administration administration;
   MaintenanceRequests maintenance;
   ArchiveRequests archive;
+  VaultRequests vault;
   HeadRequests heads;
   HeadReports status;
   LiveSettings live_settings;

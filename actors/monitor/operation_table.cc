@@ -27,8 +27,10 @@
 #include "actors/monitor/secrets/operations.h"
 #include "actors/monitor/sharing/operations.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/vault/operations.h"
 #include "actors/replica/perform.h"
 #include "messages/cluster/local_reads.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -73,6 +75,13 @@ bool heeds_leases(const R& request) {
   return !request_row(R::kType)->has(kSparesLeases);
 }
 
+// A check of the blocks does not wait for content from the vault.
+template <Request R>
+bool waits_for_content(const R& request) {
+  if constexpr (requires { request.locates; }) return !request.locates;
+  return true;
+}
+
 // A request of a mount names the local user for whom it asks.
 template <auto Function, Request R>
 Result<typename R::Reply> answer(State& head, Rows& rows, const R& request,
@@ -93,7 +102,8 @@ void read(State& head, const Envelope& envelope, const R& request) {
               GuardedRows guarded(plain, head.machine.leases());
               Result<typename R::Reply> reply = answer<Function>(head, guarded.rows, asked, holder);
               DFS_CHECK(head.reign->recalls.judge(guarded, heeds_leases(asked)));
-              return reply;
+              if (reply || !reply.error().has_reason(reason::kInVault)) return reply;
+              return head.vault.await_content(reply.error(), waits_for_content(asked));
             });
 }
 
@@ -327,6 +337,14 @@ constexpr OperationRow kRows[] = {
     change<ReadBackup>(Access::admins, kWhileRebuilding),
     change<CheckArchive>(Access::admins, kWhileRebuilding),
 
+    // The vault.
+    change<AddVault>(Access::admins),
+    change<RemoveVault, remove_vault, kServersLevel>(Access::admins, kLeavesDirectories),
+    change<SetPoolVault, set_pool_vault, kServersLevel>(Access::admins, kLeavesDirectories),
+    question<ListVaultPoints>(Access::admins),
+    change<CheckVault>(Access::admins),
+    change<FetchObjects>(Access::heads_or_admins),
+
     // A cluster that lost its heads.
     question<RestoreHeads>(Access::everybody),
     change<NoteMissing, note_missing, 5>(Access::admins, kWhileRebuilding),
@@ -378,6 +396,20 @@ constexpr OperationRow kRows[] = {
     log_only<BeginMoves, begin_moves, kCodesLevel>(kLeavesDirectories),
     log_only<FinishMove, finish_move, kCodesLevel>(kLeavesDirectories),
     log_only<NoteMove, note_move, kCodesLevel>(kLeavesDirectories),
+    log_only<KeepVault, keep_vault, kServersLevel>(kLeavesDirectories),
+    log_only<ClearVault, clear_vault, kServersLevel>(kLeavesDirectories),
+    log_only<NoteWriter, note_writer, kServersLevel>(kLeavesDirectories),
+    log_only<WalkForVault, walk_for_vault, kServersLevel>(kLeavesDirectories),
+    log_only<NoteSent, note_sent, kServersLevel>(kLeavesDirectories),
+    log_only<NoteChain, note_chain, kServersLevel>(kLeavesDirectories),
+    log_only<NotePoint, note_point, kServersLevel>(kLeavesDirectories),
+    log_only<NoteChecked, note_checked, kServersLevel>(kLeavesDirectories),
+    log_only<LeaveMachines, leave_machines, kServersLevel>(kLeavesDirectories),
+    log_only<MarkAway, mark_away, kServersLevel>(kLeavesDirectories),
+    log_only<ForgetLost, forget_lost, kServersLevel>(kLeavesDirectories),
+    log_only<FinishFetch, finish_fetch, kServersLevel>(kLeavesDirectories),
+    log_only<NoteLost, note_lost, kServersLevel>(kLeavesDirectories),
+    log_only<RegainShape, regain_shape, kServersLevel>(kLeavesDirectories),
     log_only<RaiseEpoch, raise_epoch>(),
     log_only<BeginRestore, begin_restore, 5>(),
     log_only<NoteOutdated, note_outdated, 5>(),

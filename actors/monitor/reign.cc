@@ -27,6 +27,10 @@ Reign::Reign(const World& world)
       uploads(world.head, world.grants, world.pool_keys, world.machine.lock(), regrouping, space,
               recalls, growth),
       mounts(world.head, recalls, world.ask_room, world.check_queue),
+      vault(
+          {world.head, world.disk, world.pack_store, world.grants,
+           [this] { return jobs.is_short_of_space(); },
+           [this] { return !archiving || archiving->is_outdated() || archiving->awaits_nodes(); }}),
       jobs({world.head, world.pack_store, world.grants, world.pool_keys, uploads, space, mounts,
             growth}),
       denials(world.head),
@@ -40,7 +44,8 @@ void Reign::begin_work() {
   regrouping.soon();
   begin_repairs();
   space.begin();
-  jobs.begin_work();
+  jobs.begin_work(vault.is_rehearsal());
+  vault.begin(jobs.runner());
 }
 
 void Reign::begin_repairs() {
@@ -72,10 +77,11 @@ void Reign::applied(const MonitorMachine::Change& change) {
   uploads.applied(change.command);
   mounts.applied(change.command);
   jobs.applied(change.command, change.events);
+  vault.applied(change.command);
   const Type type = change.command.type;
   if (type == Type::EndRebuild && !repairs && !head_.stopping) begin_work();
   if (type == Type::SetPool || type == Type::GrowPool || type == Type::SetStanding ||
-      type == Type::RetirePool) {
+      type == Type::RetirePool || type == Type::RegainShape) {
     regrouping.soon();
   }
   if (change.map_changed) nodes.map_changed();
@@ -98,6 +104,7 @@ void Reign::stop() {
   uploads.stop();
   recalls.stop();
   mounts.stop();
+  vault.stop();
   jobs.stop();
   denials.stop();
 }

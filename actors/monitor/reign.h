@@ -22,6 +22,7 @@
 #include "actors/monitor/recovery/archiving.h"
 #include "actors/monitor/secrets/grants.h"
 #include "actors/monitor/secrets/pool_keys.h"
+#include "actors/monitor/vault/vault_jobs.h"
 #include "broker/announcer.h"
 
 namespace dfs {
@@ -34,6 +35,7 @@ class Reign {
   // All of it outlives the reign.
   struct World {
     const Leadership& head;
+    Disk& disk;
     MonitorMachine& machine;
     Members& members;
     Grants& grants;
@@ -64,6 +66,7 @@ class Reign {
   Recalls recalls;
   UploadKeeper uploads;
   MountLeases mounts;
+  VaultJobs vault;  // before `jobs`, whose runner has its flows
   LeaderJobs jobs;
   DenialLog denials;
   AilmentWatch ailments;

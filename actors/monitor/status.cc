@@ -259,6 +259,8 @@ Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Re
     if (!ailment.empty()) append(status.reason, ailment);
   }
   for (const std::string& reason : world_.watched(status)) append(status.reason, reason);
+  DFS_VALUE(const std::vector<std::string> of_vault, reign_->vault.add_to(rows, status));
+  for (const std::string& reason : of_vault) append(status.reason, reason);
   status.health = health(status);
   return status;
 }

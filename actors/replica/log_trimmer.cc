@@ -102,7 +102,9 @@ LogIndex LogTrimmer::log_needed_from() const {
   if (bytes <= most) needed = std::min(needed, catch_up_.log_needed_from());
   if (bytes > log_kept_ * kKeptForOthers) return needed;
   if (const auto after = source_.needs_log_after(); after) needed = std::min(needed, *after + 1);
-  if (lent_after_) needed = std::min(needed, *lent_after_ + 1);
+  for (const auto& [reader, after] : lent_after_) {
+    if (after) needed = std::min(needed, *after + 1);
+  }
   for (const auto& [member, progress] : seat_.core().progress()) {
     if (seat_.in_contact(member)) needed = std::min(needed, progress.match + 1);
   }

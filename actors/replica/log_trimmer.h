@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "actors/replica/catch_up.h"
@@ -31,7 +32,9 @@ class LogTrimmer {
   void fit_log();
   // The log has grown for a member that no longer needs it.
   void return_to_usual_length() { trim_at_ = log_kept_; }
-  void keep_log_after(std::optional<LogIndex> index) { lent_after_ = index; }  // see replica.h
+  void keep_log_after(LogReader reader, std::optional<LogIndex> index) {  // see replica.h
+    lent_after_[reader] = index;
+  }
 
   // The table holds as much in memory as it may.
   bool flush_wanted() const { return flush_wanted_; }
@@ -53,7 +56,7 @@ class LogTrimmer {
   const CatchUp& catch_up_;
   uint64_t log_kept_;  // settings.log_bytes_kept, or less when the disk is small or nearly full
   uint64_t trim_at_;   // bytes of log above which it is cut
-  std::optional<LogIndex> lent_after_;
+  std::map<LogReader, std::optional<LogIndex>> lent_after_;
   bool flushing_ = false;
   bool flush_wanted_ = false;
   raft::Time flush_after_{};  // not again before, when there was no space

@@ -69,8 +69,8 @@ void Replica::read_log(LogIndex from, size_t bytes_max,
   state_->lender.read_log(from, bytes_max, std::move(done));
 }
 
-void Replica::keep_log_after(std::optional<LogIndex> index) {
-  state_->trimmer.keep_log_after(index);
+void Replica::keep_log_after(LogReader reader, std::optional<LogIndex> index) {
+  state_->trimmer.keep_log_after(reader, index);
 }
 
 void Replica::lend_checkpoint(std::function<void(Result<std::shared_ptr<const Checkpoint>>)> done) {

@@ -64,6 +64,8 @@ struct Checkpoint {
   AppliedRow at;
 };
 
+enum class LogReader { archive, vault };
+
 // Everything it is given must outlive it, and the table and disk also its jobs on the pool. All of
 // it is called, and calls back, on the actor's thread. Callbacks may call the replica again, and
 // may destroy it.
@@ -144,12 +146,13 @@ class Replica {
   // `timeout`.
   void transfer(const TransferLead& request, std::function<void(Result<MemberId>)> done);
 
-  // For the archive, on the leader. `done` is never called from inside these functions.
+  // For the archive and the vault, on the leader. `done` is never called from inside these
+  // functions.
 
   // Applied entries from `from` on: at least one. Error `expired`: the log no longer has it.
   void read_log(LogIndex from, size_t bytes_max, std::function<void(Result<LogEntries>)> done);
   // The log keeps the entries after this one too, up to a few times its usual size.
-  void keep_log_after(std::optional<LogIndex> index);
+  void keep_log_after(LogReader reader, std::optional<LogIndex> index);
   void lend_checkpoint(std::function<void(Result<std::shared_ptr<const Checkpoint>>)> done);
 
   // On any member: another member has these addresses now. The leader writes them into the log.

@@ -30,6 +30,7 @@
 #include "cli/daemon/mounts.h"
 #include "cli/daemon/new_disk.h"
 #include "cli/daemon/roles.h"
+#include "cli/daemon/s3_bucket.h"
 #include "cli/daemon/start_gateway.h"
 #include "cli/local/ticket_store.h"
 #include "cli/parsing/endpoints.h"
@@ -232,6 +233,8 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   settings.fence_key = fence_key_of(*key_of_keys);
   settings.key_of_keys = std::move(*key_of_keys);
   set_up_archive(options, settings);
+  settings.vault.open = open_s3_bucket;
+  settings.vault.secret = settings.key_of_keys;
   DFS_VALUE(settings.head_keys, head_keys(options.security_options));
   settings.examiner = examiner_of({options.data});
   settings.lock = lock_settings(options);
@@ -245,8 +248,9 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   if (!users && !data.table->damage()) return users.error();  // the replica deals with damage
   ActorSettings actor;
   actor.address = "monitor";
-  // A silent server must not hold up the log. The webhook and the probes of nodes may wait too.
-  actor.pool_threads += lock::OutsideLogIns::kThreads + 2;
+  // A silent server must not hold up the log. The webhook, the probes of nodes and the vault may
+  // wait too.
+  actor.pool_threads += lock::OutsideLogIns::kThreads + 2 + vault::kRequestsMax;
   actor.counts_period = counts_period(options);
   actor.listen = raft_endpoint(options);
   if (!options.advertise.empty()) actor.advertise = announced(options, actor.listen);

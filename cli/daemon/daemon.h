@@ -16,6 +16,7 @@
 #include "broker/config.h"
 #include "broker/head_book.h"
 #include "cli/daemon/outside_settings.h"
+#include "cli/daemon/vault_order.h"
 #include "cli/local/security_options.h"
 
 namespace dfs::cli {
@@ -43,6 +44,7 @@ struct ServerOptions {
   std::string client_config;        // empty: see client_file_of()
   std::string welcome_file;         // empty: stdout
   std::string invitation_file;
+  FromVaultOptions from_vault;
   bool replaces = false;                   // see GetServerDuty
   std::function<std::string()> unsettled;  // for the gateway; see GatewaySettings
 };

@@ -416,6 +416,17 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
                "take the place of a lost server that had this address, once that loses nothing");
   settings.add("broker", server.others,
                "HOST[:PORT] of other servers, if they have new addresses (repeatable)");
+  FromVaultOptions& vault = server.from_vault;
+  settings.add("from-vault", vault.kit,
+               "bring a cluster back from its vault; this is the kit of dfsctl vault add");
+  settings.add("passphrase-file", vault.passphrase_file, "for that kit; without it, dfsd asks");
+  settings.add("at", vault.at,
+               "restore the vault as it was at this time, and not its newest point");
+  settings.add(
+      "rehearse", vault.rehearse,
+      "restore a copy for a drill; it has its own identity, and never writes to the vault");
+  settings.add("vault-key-file", vault.key_file, "another key for the bucket than the kit has");
+  settings.add("vault-endpoint", vault.endpoint, "another URL of the S3 server than the kit has");
   settings.add("once", server.once, "the folder in which dfsd setup leaves flags for one start");
   settings.add("listen", options.listen,
                "tcp://HOST:PORT; the server takes this port and the next five");

@@ -27,7 +27,8 @@ struct OneTimeFlags {
   std::string restore;
   std::string restore_from;
   std::string rebuild;
-  DFS_FIELDS(join, found, others, restore, restore_from, rebuild)
+  std::vector<VaultOrder> from_vault;
+  DFS_FIELDS(join, found, others, restore, restore_from, rebuild, from_vault)
 };
 
 // `named` may be the id of a cluster, which stays.
@@ -41,8 +42,9 @@ Result<void> copy_keys_into(const std::string& folder, std::string& named) {
 }  // namespace
 
 bool is_one_time_setting(std::string_view name) {
-  constexpr std::array<std::string_view, 6> kNames = {"join",    "found",        "broker",
-                                                      "restore", "restore-from", "rebuild"};
+  constexpr std::array<std::string_view, 12> kNames = {
+      "join",       "found",           "broker", "restore",  "restore-from",   "rebuild",
+      "from-vault", "passphrase-file", "at",     "rehearse", "vault-key-file", "vault-endpoint"};
   return std::ranges::count(kNames, name) > 0;
 }
 
@@ -50,13 +52,18 @@ void forget_one_time_flags(DaemonOptions& options) {
   options.server.join.clear();
   options.server.found = "no";
   options.server.others.clear();
+  options.server.from_vault = {};
   options.monitor.restore = options.monitor.restore_from = options.monitor.rebuild = "";
 }
 
 Result<void> leave_one_time_flags(const std::string& folder, const DaemonOptions& options) {
-  OneTimeFlags flags{options.server.join,          options.server.found,
-                     options.server.others,        options.monitor.restore,
-                     options.monitor.restore_from, options.monitor.rebuild};
+  OneTimeFlags flags{options.server.join,
+                     options.server.found,
+                     options.server.others,
+                     options.monitor.restore,
+                     options.monitor.restore_from,
+                     options.monitor.rebuild,
+                     options.server.from_vault.order};
   const std::shared_ptr<Disk> disk = make_posix_disk();
   std::error_code error;
   std::filesystem::remove_all(folder, error);
@@ -86,6 +93,7 @@ Result<void> take_one_time_flags(DaemonOptions& options) {
   options.monitor.restore = std::move(flags->restore);
   options.monitor.restore_from = std::move(flags->restore_from);
   options.monitor.rebuild = std::move(flags->rebuild);
+  options.server.from_vault.order = std::move(flags->from_vault);
   return {};
 }
 

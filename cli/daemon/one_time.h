@@ -1,6 +1,6 @@
-// Flags that count for one start of a server: join, found, broker, restore, restore-from and
-// rebuild. A unit of systemd always has the same command. So `dfsd setup` leaves them in a folder,
-// and the server deletes that when they have done their work.
+// Flags that count for one start of a server: join, found, broker, restore, restore-from, rebuild,
+// and those of a restore from the vault. A unit of systemd always has the same command. So
+// `dfsd setup` leaves them in a folder, and the server deletes that when they have done their work.
 #pragma once
 
 #include <string>

@@ -18,6 +18,7 @@
 #include "cli/daemon/roles.h"
 #include "cli/daemon/server_clients.h"
 #include "cli/daemon/server_founding.h"
+#include "cli/daemon/server_from_vault.h"
 #include "cli/daemon/server_options.h"
 #include "cli/daemon/server_plan.h"
 #include "cli/daemon/server_search.h"
@@ -69,6 +70,7 @@ class OneServer {
       : options_(std::move(plan.options)),
         home_(std::move(plan.home)),
         token_(std::move(plan.token)),
+        welcome_(std::move(plan.welcome)),
         is_newly_invited_(plan.is_newly_invited),
         has_new_keys_(plan.keys.has_value()),
         follows_network_(plan.follows_network),
@@ -115,6 +117,7 @@ class OneServer {
   DaemonOptions options_;
   ServerHome home_;
   std::string token_;
+  std::string welcome_;  // after a restore from the vault
   const bool is_newly_invited_;
   const bool has_new_keys_;
   const bool follows_network_;
@@ -368,6 +371,7 @@ Result<void> OneServer::tell(const std::string& text) const {
 
 // The state changes last. So a crash before that gives a new password, and not an unknown one.
 Result<void> OneServer::tell_welcome(const std::string& console, const std::string& s3) {
+  if (!welcome_.empty()) return tell(std::exchange(welcome_, {}) + "The console is at " + console);
   if (!founded_) return {};
   const ServerOptions& wanted = options_.server;
   if (!wanted.invitation_file.empty()) {
@@ -548,6 +552,7 @@ int run_server(DaemonOptions options) {
     Result<void> begun = plan ? begin_plan(*plan) : plan.error();
     if (begun && !options.pid_file.empty())
       begun = pid.write(options.pid_file, std::to_string(getpid()));
+    if (begun) begun = load_from_vault(*plan);
     if (!begun) return refuse(begun.error());
     OneServer server(std::move(*plan));
     if (const Result<void> started = server.start(); !started) return refuse(started.error());

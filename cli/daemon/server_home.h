@@ -28,8 +28,12 @@ struct ServerState {
   bool was_head = false;                  // so it deletes its keys when it is none
   bool invites_itself = false;            // its head restores the cluster, and its node is new
   std::string rebuilds = {};              // the id of the cluster that it founds again
+  bool from_vault = false;                // it has begun with --from-vault
+  bool awaits_vault = false;              // and has not loaded its point yet
+  bool rehearses = false;
   DFS_FIELDS(format, founding, card, invited_by, gateway_key, is_only_head, saves, address,
-             interface, is_alone, servers, was_head, invites_itself, rebuilds)
+             interface, is_alone, servers, was_head, invites_itself, rebuilds, from_vault,
+             awaits_vault, rehearses)
 };
 
 class ServerHome {

@@ -33,7 +33,7 @@ Result<void> check_join_given(const Settings& settings, const DaemonOptions& ser
   // A file of --print-config names every setting, also the empty ones.
   const bool names_all = is_given("restore") && server.monitor.restore.empty();
   if (!is_given("join") || !server.server.join.empty() || names_all) return {};
-  if (server.server.found == "yes") return {};
+  if (server.server.found == "yes" || server.server.from_vault.is_given()) return {};
   const auto is_member = [](const std::string& directory) {
     std::error_code unknown;
     return std::filesystem::exists(directory + kServerStateFile, unknown);
@@ -96,6 +96,20 @@ Result<void> check_server_options(const DaemonOptions& server) {
   }
   if (!server.monitor.rebuild.empty() && (restores(server) || !server.server.join.empty()))
     return {Code::usage, "--rebuild goes without --restore, --restore-from and --join"};
+  const FromVaultOptions& vault = server.server.from_vault;
+  const bool has_other_origin = restores(server) || !server.monitor.rebuild.empty() ||
+                                !server.server.join.empty() || server.server.found == "yes";
+  if (vault.is_given() && has_other_origin) {
+    return {
+        Code::usage,
+        "--from-vault goes without --join, --found yes, --restore, --restore-from and --rebuild"};
+  }
+  const std::string texts = vault.passphrase_file + vault.at + vault.key_file + vault.endpoint;
+  if (!vault.is_given() && (vault.rehearse || !texts.empty())) {
+    return {Code::usage,
+            "--rehearse, --at, --passphrase-file, --vault-key-file and --vault-endpoint need "
+            "--from-vault KIT"};
+  }
   whole.monitor.restore = whole.monitor.restore_from = whole.monitor.rebuild = "";
   whole.brokers.clear();
   DFS_CHECK(check_options(Role::head, head_options(whole, whole.directories.front())));

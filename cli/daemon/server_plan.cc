@@ -5,6 +5,7 @@
 #include "broker/runtime/resolver.h"
 #include "cli/daemon/loopback_names.h"
 #include "cli/daemon/own_address.h"
+#include "cli/daemon/server_from_vault.h"
 #include "cli/daemon/server_joining.h"
 #include "cli/daemon/server_options.h"
 #include "cli/local/key_copy.h"
@@ -186,9 +187,11 @@ Result<ServerPlan> plan_server(DaemonOptions options) {
   ServerPlan plan{std::move(options), std::move(home), state};
   std::string& rebuild = plan.options.monitor.rebuild;
   if (rebuild.empty()) rebuild = state.rebuilds;
-  const bool recovers = restores(plan.options) || !rebuild.empty();
+  const bool recovers =
+      restores(plan.options) || !rebuild.empty() || plan.options.server.from_vault.is_given();
   DFS_CHECK(check_whole(plan.home, recovers));
   if (plan.home.is_new()) DFS_CHECK(check_ports(plan.options));
+  DFS_CHECK(plan_from_vault(plan));
   if (!plan.options.server.join.empty()) {
     DFS_CHECK(take_invitation(plan));
   } else if (plan.home.is_new() && !recovers) {

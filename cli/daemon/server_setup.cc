@@ -170,8 +170,12 @@ Result<void> take_former_settings(SetupWish& wish) {
   waiting.server.once = kUnitOnceFolder;
   DFS_CHECK(take_one_time_flags(waiting));
   if (given.server.found == "auto") options.server.found = waiting.server.found;
-  if (options.server.join.empty() && !restores(options) && options.monitor.rebuild.empty())
+  options.server.from_vault = given.server.from_vault;
+  if (options.server.from_vault.is_given()) {
+    options.server.found = given.server.found;
+  } else if (options.server.join.empty() && !restores(options) && options.monitor.rebuild.empty()) {
     options.server.join = waiting.server.join;
+  }
   return {};
 }
 
@@ -204,8 +208,9 @@ bool print_welcome() {
   return true;
 }
 
-// A server that restores its heads may become ready only after the next command.
-Result<void> start_unit(bool restores_heads) {
+// A server that restores its heads may become ready only after the next command. One that loads a
+// vault takes as long as its line needs, and ends if the bucket fails.
+Result<void> start_unit(bool restores_heads, bool loads_vault) {
   for (const std::vector<std::string>& step : {std::vector<std::string>{"daemon-reload"},
                                                {"enable", kServerUnit},
                                                {"restart", kServerUnit}}) {
@@ -214,7 +219,7 @@ Result<void> start_unit(bool restores_heads) {
       return unit_failure("the settings are written, but systemctl " + step.front() +
                           " has failed");
   }
-  for (const Instant end = steady_now() + kUnitReadyWithin; steady_now() < end;) {
+  for (const Instant end = steady_now() + kUnitReadyWithin; loads_vault || steady_now() < end;) {
     if (const Result<std::string> ready = read_whole_file(kUnitReadyFile)) {
       print_welcome();
       std::cout << *ready << std::flush;
@@ -254,12 +259,14 @@ Result<void> set_up_server(SetupWish& wish) {
       DFS_CHECK(check_disk_mounted(directory));
   }
   if (!plan.state.founding) options.server.found = "no";
+  // The unit has no terminal, and the user zdfs may not read the kit.
+  if (plan.vault) options.server.from_vault.order = {plan.vault->order};
   ::umask(022);
   for (const std::string& directory : options.directories) {
     if (check_disk_mounted(directory)) DFS_CHECK(give_directory(directory, user));
   }
   DFS_CHECK(write_setup_files(wish, user));
-  return start_unit(restores(options));
+  return start_unit(restores(options), plan.vault != nullptr);
 }
 
 }  // namespace
@@ -269,8 +276,8 @@ void add_setup_command(CLI::App& app, int& status) {
   auto wish = std::make_shared<SetupWish>();
   wish->settings = std::make_unique<Settings>(*command, "DFSD_CONFIG");
   add_settings(*wish->settings, Role::server, wish->options);
-  const std::set<std::string> shown = {"--help",   "--data",      "--join",
-                                       "--listen", "--advertise", "--restore"};
+  const std::set<std::string> shown = {"--help",      "--data",    "--join",      "--listen",
+                                       "--advertise", "--restore", "--from-vault"};
   for (CLI::Option* option : command->get_options()) {
     option->group(shown.contains(option->get_name()) ? "Options" : "");
   }
@@ -278,7 +285,9 @@ void add_setup_command(CLI::App& app, int& status) {
       "It takes all settings of dfsd server, and writes them to /etc/zdfs/server.conf. It gives "
       "the\n"
       "data directories to the user zdfs, and starts the unit zdfs-server. These flags count only\n"
-      "once: --join, --found, --broker, --restore, --restore-from and --rebuild.\n"
+      "once: --join, --found, --broker, --restore, --restore-from, --rebuild, and --from-vault "
+      "with\n"
+      "--passphrase-file, --at and --rehearse.\n"
       "  sudo dfsd setup\n"
       "  sudo dfsd setup --data /disk1/zdfs /disk2/zdfs --join zdfs1-…");
   command->callback([wish, &status] {

@@ -22,7 +22,9 @@ std::filesystem::path real_path_of(const std::string& path) {
   return std::filesystem::weakly_canonical(std::filesystem::absolute(path, unknown), unknown);
 }
 
-Result<void> write_synced(const std::string& path, const std::string& text) {
+}  // namespace
+
+Result<void> write_secret_file(const std::string& path, const std::string& text) {
   const std::string fresh = path + ".new";
   const auto failure = [&] {
     return Error{Code::local_io, "cannot write " + path + ": " + std::strerror(errno)};
@@ -40,8 +42,6 @@ Result<void> write_synced(const std::string& path, const std::string& text) {
   const Descriptor directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   return directory.get() >= 0 && ::fsync(directory.get()) == 0 ? Result<void>() : failure();
 }
-
-}  // namespace
 
 Result<SavedKeys> read_key_copy(const std::string& path) {
   std::error_code unknown;
@@ -79,7 +79,7 @@ Result<void> write_key_copy(const std::string& path, const SavedKeys& saved) {
               path + " exists, and is no copy of these keys; give the name of a new file"};
     }
   }
-  return write_synced(path, saved_keys_text(saved));
+  return write_secret_file(path, saved_keys_text(saved));
 }
 
 }  // namespace dfs::cli

@@ -15,7 +15,10 @@ Result<SavedKeys> read_key_copy(const std::string& path);
 // `invalid` if a copy there would be lost together with the cluster.
 Result<void> check_place_of_key_copy(const std::string& path);
 
-// Durable on return, and only its owner can read it. It replaces only a copy with the same sealing
+// Durable on return, and only its owner can read it.
+Result<void> write_secret_file(const std::string& path, const std::string& text);
+
+// The same. It replaces only a copy with the same sealing
 // key; for any other file it fails with `exists`.
 Result<void> write_key_copy(const std::string& path, const SavedKeys& saved);
 

@@ -72,6 +72,20 @@ groups:
         annotations:
           summary: The loss of all heads would lose the last {{ $value | humanizeDuration }}.
           action: dfsctl cluster status says why the nodes take no archive; see deploy/manual/operate/backup.md.
+      - alert: ZdfsVaultOld
+        expr: zdfs_vault_age_seconds > zdfs_vault_patience_seconds
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The loss of the whole cluster would lose the last {{ $value | humanizeDuration }}.
+          action: dfsctl vault status says why the vault is behind; see deploy/manual/operate/backup.md.
+      - alert: ZdfsVaultReplaced
+        expr: zdfs_vault_replaced == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Another cluster has taken the vault over, so this one has no backup.
+          action: Run dfsctl vault remove, and add a vault with another prefix; see deploy/manual/operate/backup.md.
       - alert: ZdfsGroupsDegraded
         expr: zdfs_groups{state="degraded"} > 0
         for: 30m

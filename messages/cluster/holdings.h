@@ -51,8 +51,9 @@ struct ObjectFacts {
   ObjectId pack = 0;                 // of a small object; 0: its bytes are on the heads
   uint64_t proof = 0;                // of a small object, as in PackEntry
   Ino ino = 0;                       // it is the whole content of this file
+  bool in_vault = false;             // its blocks are not on the nodes yet
   bool has_blocks() const { return layout.object != 0; }
-  DFS_FIELDS(object, size, crc32c, layout, parts, pack, proof, ino)
+  DFS_FIELDS(object, size, crc32c, layout, parts, pack, proof, ino, in_vault)
 };
 // What the heads know of objects. Those that do not live are left out.
 struct ObjectFactsList {

@@ -43,10 +43,14 @@ inline constexpr JobKind kIndex{"index", nullptr, false,
                                 "builds the indexes of names and shares, and the tallies of space"};
 inline constexpr JobKind kGrantKey{"grant-key", nullptr, false,
                                    "finishes a change of the key of grants"};
+inline constexpr JobKind kVault{"vault", "key", true,
+                                "copies the cluster into its vault, and checks and prunes that"};
+inline constexpr JobKind kFetch{"fetch", nullptr, true,
+                                "brings content home after a restore from the vault"};
 
-inline constexpr std::array kAll = {&kPack,    &kRepack, &kMove,   &kLifecycle, &kSnapshot,
-                                    &kHistory, &kForget, &kRoom,   &kPrune,     &kRelease,
-                                    &kObjects, &kEvents, &kQuotas, &kIndex,     &kGrantKey};
+inline constexpr std::array kAll = {
+    &kPack,    &kRepack,  &kMove,   &kLifecycle, &kSnapshot, &kHistory,  &kForget, &kRoom, &kPrune,
+    &kRelease, &kObjects, &kEvents, &kQuotas,    &kIndex,    &kGrantKey, &kVault,  &kFetch};
 
 // Null if no job has that id.
 inline const JobKind* named(std::string_view id) {

@@ -166,9 +166,10 @@ struct OpenKey {
   bool knows_key_checks = false;  // else content with a customer's key is `denied`
   bool packs = false;             // as in OpenFile
   bool codes = false;             // likewise
+  bool locates = false;           // it does not wait for content that is still in the vault
   using Reply = KeyView;
   const char* invalid() const;
-  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks, packs, codes)
+  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks, packs, codes, locates)
 };
 
 // Entity tags without quotes, or "*". An empty list is no condition.

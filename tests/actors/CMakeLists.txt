@@ -1,5 +1,6 @@
 add_subdirectory(disk)
 add_subdirectory(table)
+add_subdirectory(vault)
 add_subdirectory(raft)
 add_subdirectory(replica)
 add_subdirectory(archive)

@@ -44,6 +44,7 @@ SUITES = [
     ("dfs_sim, everything", "dfs_sim", ["--kind", "everything", "--seeds", "1..100", "--once"]),
     ("dfs_sim, codes", "dfs_sim", ["--kind", "codes", "--seeds", "1..100", "--once"]),
     ("dfs_sim, archive", "dfs_sim", ["--kind", "archive", "--seeds", "1..100", "--once"]),
+    ("dfs_sim, vault", "dfs_sim", ["--kind", "vault", "--seeds", "1..100", "--once"]),
     ("dfs_sim, buckets", "dfs_sim", ["--kind", "buckets", "--seeds", "1..100", "--once"]),
     ("dfs_sim, mounts", "dfs_sim", ["--kind", "mounts", "--seeds", "1..200", "--once"]),
     ("dfs_sim, locks", "dfs_sim", ["--kind", "locks", "--seeds", "1..200", "--once"]),

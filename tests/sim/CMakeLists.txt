@@ -80,6 +80,11 @@ target_link_libraries(dfs_simulation PUBLIC
   dfs_raft_checker dfs_linearizability dfs_router dfs_monitor dfs_lock dfs_storage dfs_mount
   dfs_audit)
 
+# The bucket of a vault.
+dfs_library(dfs_sim_bucket
+  vault/sim_bucket.cc)
+target_link_libraries(dfs_sim_bucket PUBLIC dfs_vault)
+
 # The same cluster with all features and jobs at once.
 dfs_library(dfs_everything_simulation
   everything/auditor.cc
@@ -94,8 +99,10 @@ dfs_library(dfs_everything_simulation
   everything/scenario.cc
   everything/set_up.cc
   everything/simulation.cc
-  everything/user.cc)
-target_link_libraries(dfs_everything_simulation PUBLIC dfs_simulation)
+  everything/user.cc
+  everything/vault_drill.cc
+  vault/vault_watch.cc)
+target_link_libraries(dfs_everything_simulation PUBLIC dfs_sim_bucket dfs_simulation)
 
 # One write-back mount and the heads, on the stage of that simulation.
 dfs_library(dfs_foresight_simulation
@@ -124,6 +131,9 @@ dfs_test_suite(sim_everything
   everything/simulation_test.cc
   foresight/simulation_test.cc
   LIBS dfs_foresight_simulation)
+dfs_test_suite(sim_vault
+  everything/vault_test.cc
+  LIBS dfs_everything_simulation)
 dfs_test_suite(sim_group
   group/simulation_test.cc
   LIBS dfs_group_simulation)

@@ -114,6 +114,7 @@ void Cluster::add_head(uint32_t number) {
       settings.make_grant_key = [&bus] { return bytes_of(bus)(kGrantKeyBytes); };
     }
     settings.archive = options_.archive;
+    settings.vault = vault;
     settings.broker = "sim://" + broker_name;
     settings.replicas = options_.replicas;
     settings.groups = options_.groups;

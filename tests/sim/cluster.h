@@ -6,6 +6,7 @@
 
 #include "actors/client/client.h"
 #include "actors/replica/replica.h"
+#include "actors/vault/settings.h"
 #include "tests/sim/options.h"
 #include "tests/sim/prober.h"
 #include "tests/sim/process.h"
@@ -41,6 +42,7 @@ class Cluster {
   std::string restores;
   std::string restores_from;   // likewise with --restore-from, for this file on its disk
   std::string first_password;  // of the administrator, once the cluster is founded
+  dfs::vault::Settings vault;  // of the heads that start from now on
   const std::vector<Process*>& brokers() const { return brokers_; }
   const std::vector<Process*>& storages() const { return storages_; }
   const std::vector<Process*>& clients() const { return clients_; }

@@ -32,13 +32,16 @@ enum class Kind {
   codes,
   everything,
   foresight,
-  growth
+  growth,
+  vault
 };
 const std::map<std::string, Kind> kKinds = {
-    {"cluster", Kind::cluster}, {"group", Kind::group},           {"locks", Kind::locks},
-    {"mounts", Kind::mounts},   {"buckets", Kind::buckets},       {"archive", Kind::archive},
-    {"codes", Kind::codes},     {"everything", Kind::everything}, {"foresight", Kind::foresight},
-    {"growth", Kind::growth}};
+    {"cluster", Kind::cluster},     {"group", Kind::group},
+    {"locks", Kind::locks},         {"mounts", Kind::mounts},
+    {"buckets", Kind::buckets},     {"archive", Kind::archive},
+    {"codes", Kind::codes},         {"everything", Kind::everything},
+    {"foresight", Kind::foresight}, {"growth", Kind::growth},
+    {"vault", Kind::vault}};
 enum class Repeat { none, some, all };
 
 constexpr uint64_t kRepeatEvery = 10;  // seeds, of which one runs twice
@@ -133,8 +136,9 @@ Run run_of(const dfs::sim::everything::Scenario& scenario, Report report) {
 }
 
 Run run(Kind kind, uint64_t seed, bool verbose) {
-  if (kind == Kind::everything) {
-    const auto scenario = dfs::sim::everything::draw_scenario(seed);
+  if (kind == Kind::everything || kind == Kind::vault) {
+    const auto scenario = kind == Kind::vault ? dfs::sim::everything::draw_vault_scenario(seed)
+                                              : dfs::sim::everything::draw_scenario(seed);
     return run_of(scenario, dfs::sim::everything::simulate(scenario, verbose));
   }
   if (kind == Kind::foresight) {
@@ -222,7 +226,8 @@ int main(int argc, char** argv) {
                  "with mounts; buckets: a cluster with the requests of S3; archive: a cluster that "
                  "loses its heads; codes: these clusters with a coded pool; everything: all "
                  "features and jobs at once; foresight: the heads must accept what a write-back "
-                 "mount accepts; growth: a cluster grows from 3 to 300 nodes (default: cluster)")
+                 "mount accepts; growth: a cluster grows from 3 to 300 nodes; vault: everything, "
+                 "with a vault and a fire (default: cluster)")
       ->transform(CLI::CheckedTransformer(kKinds));
   CLI::Option* const seed = app.add_option("--seed", settings.first, "a single seed");
   app.add_option("--seeds", seeds, "several: FIRST..LAST, or how many (default: 1..50)");

@@ -283,7 +283,8 @@ struct Tidied {
 struct RenumberUsers {
   LogIndex left_out = 0;
   uint64_t incarnations = 1;  // since the restored state
-  DFS_MESSAGE(RenumberUsers, left_out, incarnations)
+  std::string cluster = {};   // of the tickets from now on; empty: as it is
+  DFS_MESSAGE(RenumberUsers, left_out, incarnations, cluster)
 };
 
 // The outcome of a command that has nothing to tell.

@@ -10,6 +10,7 @@ Result<Noted> renumber_users(PendingRows& rows, const RenumberUsers& command) {
   DFS_VALUE(std::optional<UsersRow> all, rows.get<UsersRow>(keys::users()));
   if (!all) return Noted();
   all->version = rows.index();
+  if (!command.cluster.empty()) all->cluster = command.cluster;
   all->next_uid += static_cast<uint32_t>(kUidsLeftOut * command.incarnations);
   rows.put(keys::users(), *all);
   return Noted();

@@ -67,6 +67,7 @@ Task<Result<void>> FormerCheck::look_at(std::vector<ObjectId> objects) {
     routes.routes = std::move(list.routes);
     trees::Crew crew(bus_);
     for (ObjectFacts& facts : list.objects) {
+      if (facts.in_vault) continue;
       if (facts.has_blocks()) {
         while (crew.running() >= jobs_) DFS_AWAIT(crew.await_one());
         const ObjectView view{facts.layout, facts.size, facts.crc32c};

@@ -1,4 +1,4 @@
-// What an administrator keeps outside of the cluster: its keys, and a backup of the heads.
+// What an administrator keeps outside of the cluster: its vault, its keys, and a backup of the heads.
 
 import { address, ask, get, post } from "./api.js";
 import { field } from "./dialog.js";
@@ -8,6 +8,7 @@ import { notice, page_form } from "./forms.js";
 import { save_file } from "./save_file.js";
 import { t } from "./text.js";
 import { toast } from "./toast.js";
+import { vault_card } from "./vault.js";
 import { still } from "./views.js";
 
 const key_file_bytes_max = 32 * 1024;
@@ -21,7 +22,7 @@ async function download(route, name) {
 }
 
 export const backup_view = still(async (signal, again) => {
-  const { cluster, secure, unsaved_keys } = await get(address("cluster"), signal);
+  const { cluster, secure, unsaved_keys, vault } = await get(address("cluster"), signal);
   const stem = `zdfs-${cluster.slice(0, 8)}`;
   async function check({ copy }) {
     if (copy.size > key_file_bytes_max) throw new Error(t("keys_too_large"));
@@ -30,6 +31,7 @@ export const backup_view = still(async (signal, again) => {
     again();
   }
   return [
+    secure && vault_card(vault, stem, again),
     secure && h("section", { class: "card" },
       h("header", {}, h("h2", {}, t("cluster_keys")), h("span", {
         class: unsaved_keys ? "pill weak" : "pill good" },

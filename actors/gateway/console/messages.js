@@ -4,12 +4,13 @@ import { admin_messages } from "./messages_admin.js";
 import { cluster_messages } from "./messages_cluster.js";
 import { event_messages } from "./messages_events.js";
 import { team_messages } from "./messages_teams.js";
+import { vault_messages } from "./messages_vault.js";
 
 export const messages = {
   ...admin_messages,
   ...cluster_messages,
   ...event_messages,
-  ...team_messages,
+  ...team_messages, ...vault_messages,
   // Everywhere
   cluster_away: ["The storage is not available", "存储暂时不可用"],
   cluster_away_text: ["The storage does not answer at the moment.",

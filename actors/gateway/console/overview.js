@@ -9,6 +9,7 @@ import { name_in, pill } from "./names.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
 import { read_trends, trends_section, when_full } from "./trends.js";
+import { vault_lag } from "./vault.js";
 
 const health_looks = { ok: "good", degraded: "weak", unavailable: "bad" };
 
@@ -63,6 +64,7 @@ function tiles(status) {
     status.archive?.kept && tile(t("archive"),
       status.archive.age_ms ? duration(status.archive.age_ms) : t("archive_current"),
       t("archive_means", { n: status.archive.nodes.length })),
+    Boolean(status.vault?.role) && tile(t("vault_age"), vault_lag(status.vault), t("vault_means")),
   ];
 }
 

@@ -9,6 +9,7 @@
 #include "messages/cluster/log_in_trial.h"
 #include "messages/cluster/maintenance.h"
 #include "messages/cluster/moves.h"
+#include "messages/cluster/vault.h"
 #include "messages/events.h"
 
 namespace dfs::gateway {
@@ -138,6 +139,29 @@ struct LogInTrialOrder {
   std::string user;
   std::string password;
   DFS_FIELDS(changes, user, password)
+};
+
+struct VaultKitOrder {
+  std::string address;
+  std::string endpoint;
+  std::string region;
+  std::string authorities;
+  std::string access_key;
+  std::string secret_key;
+  std::string passphrase;
+  const char* invalid() const {
+    return AddVault{{address, endpoint, region, authorities}, {access_key, {secret_key}}}.invalid();
+  }
+  DFS_FIELDS(address, endpoint, region, authorities, access_key, secret_key, passphrase)
+};
+struct VaultOrder {
+  std::string kit;  // the content of the file
+  std::string passphrase;
+  uint64_t keep_ms = 0;  // these four are as in AddVault
+  uint64_t every_ms = 0;
+  uint64_t patience_ms = 0;
+  bool history = false;
+  DFS_FIELDS(kit, passphrase, keep_ms, every_ms, patience_ms, history)
 };
 
 struct KeyCopyOrder {

@@ -206,6 +206,11 @@ Answered test_log_ins(Call call);
 Answered download_cluster_keys(Call call);
 Answered check_cluster_keys(Call call);
 Answered download_backup(Call call);
+
+// vault_handlers.cc
+Answered download_vault_kit(Call call);
+Answered put_vault(Call call);
+Answered delete_vault(Call call);
 Answered show_trends(Call call);
 Answered run_doctor(Call call);
 Answered show_audit(Call call);

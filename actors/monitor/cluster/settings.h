@@ -11,6 +11,7 @@
 #include "actors/archive/settings.h"
 #include "actors/lock/lock.h"
 #include "actors/replica/replica.h"
+#include "actors/vault/settings.h"
 #include "messages/agents.h"
 #include "messages/cluster.h"
 #include "messages/cluster/examination.h"
@@ -132,6 +133,7 @@ struct MonitorSettings {
   PostHealth post_health = {};                               // empty: there is no webhook
   Duration health_delay = std::chrono::seconds(10);  // a change lasts so long before the call
   bool keeps_trends = false;                         // for the plots of the console
+  vault::Settings vault = {};
 
   // A dead node does not answer either, and it shall be called down.
   Duration patience() const { return std::max(unreachable_after, down_after); }

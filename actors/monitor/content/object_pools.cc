@@ -5,6 +5,7 @@
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/rows/stored_forms.h"
+#include "actors/monitor/rows/vault_rows.h"
 #include "actors/monitor/tree/tree.h"
 #include "messages/reasons.h"
 
@@ -28,6 +29,10 @@ Result<std::optional<PoolId>> pool_of_object(Rows& rows, ObjectId id, const Obje
   }
   if (is_small_object(id) && (row.size != 0 || row.placed)) return std::optional(row.pool);
   if (row.groups.empty()) return std::optional<PoolId>();
+  if (row.absence != Absence::none) {
+    DFS_VALUE(const PoolId pool, meant_pool(rows, row.groups.front()));
+    return std::optional(pool);
+  }
   DFS_VALUE(const GroupRow group, rows.require<GroupRow>(keys::group(row.groups.front())));
   return std::optional(group.pool);
 }

@@ -1,3 +1,4 @@
+#include "actors/monitor/content/absent_objects.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/tree/tree.h"
 
@@ -20,6 +21,9 @@ Result<OpenFileReply> open_file(Rows& rows, const ClusterView& cluster, const Op
   }
   auto object = rows.require<ObjectRow>(keys::object(reply.info.object));
   if (!object) return object.error();
+  AbsentObjects absent;
+  absent.note(reply.info.object, *object);
+  DFS_CHECK(absent.check());
   reply.layout = object->layout(reply.info.object);
   reply.seal = std::move(object->seal);
   reply.seal.crc32c = object->crc32c;

@@ -6,6 +6,7 @@
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/replacement.h"
 #include "actors/monitor/rows/stored_forms.h"
+#include "actors/monitor/rows/vault_rows.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/blocks.h"
 #include "messages/key_wrap.h"
@@ -227,9 +228,7 @@ Result<void> NewPack::accept_found() {
 }
 
 Result<void> NewPack::add_row() {
-  DFS_VALUE(const GroupRow group,
-            rows_.require<GroupRow>(keys::group(stored_.object.layout.group_of(0))));
-  pool_ = group.pool;
+  DFS_VALUE(pool_, meant_pool(rows_, stored_.object.layout.group_of(0)));
   rows_.insert(keys::pack(id()), PackRow{stored_.key, pool_, 1});
   return change_counts(rows_, [&](Packing& counts) {
     ++counts.packs;

@@ -16,6 +16,23 @@ constexpr Duration kOldBlocksStay = std::chrono::seconds(2);
 
 }  // namespace
 
+SliceList stored_bytes_of(const ClusterView& cluster, Grants& grants, ObjectId id,
+                          const ObjectRow& row) {
+  SliceList list{.info = {}, .until = UINT64_MAX, .path = "object " + std::to_string(id)};
+  list.info.size = row.size;
+  list.slices.push_back({{0, row.size}, id, 0});
+  const Layout layout = row.layout(id);
+  for (const GroupId group : layout.named_groups()) list.routes.push_back(cluster.route(group));
+  const Blob grant = grants.make(id, BlockRight::read, superuser(), list.routes);
+  list.objects.push_back({layout, row.size, row.crc32c, {}, grant});
+  return list;
+}
+
+Task<Result<void>> pass_job_gate(JobGate* gate, uint64_t bytes) {
+  (void)DFS_AWAIT(gate->pass(bytes));
+  co_return Result<void>();
+}
+
 Task<Result<void>> Carrier::carry(MoveBatch batch, Gate gate) {
   if (batch.of_members) co_return DFS_AWAIT(carry_members(std::move(batch), std::move(gate)));
   outcome_ = {};
@@ -116,21 +133,11 @@ Task<Result<void>> Carrier::copy(ObjectMove move, Gate gate) {
   co_return Result<void>();
 }
 
-// Without its seal, an encrypted object is read as it is stored.
 Result<SliceList> Carrier::stored_bytes(ObjectId id) {
   const std::string name = "object " + std::to_string(id);
   DFS_VALUE(const auto row, Rows(head_.table).get<ObjectRow>(keys::object(id)));
   if (!row || row->state != ObjectState::live) return Error{Code::not_found, name + " has died"};
-  SliceList list{.info = {}, .until = UINT64_MAX, .path = name};
-  list.info.size = row->size;
-  list.slices.push_back({{0, row->size}, id, 0});
-  const Layout layout = row->layout(id);
-  for (const GroupId group : layout.named_groups()) {
-    list.routes.push_back(head_.cluster.route(group));
-  }
-  const Blob grant = grants_.make(id, BlockRight::read, superuser(), list.routes);
-  list.objects.push_back({layout, row->size, row->crc32c, {}, grant});
-  return list;
+  return stored_bytes_of(head_.cluster, grants_, id, *row);
 }
 
 // Nodes find the blocks by themselves too, so a new leader need not know of them.

@@ -10,6 +10,12 @@
 
 namespace dfs {
 
+// The object as a file of one slice, with a grant. It has no seal, so a reader gets what is stored.
+SliceList stored_bytes_of(const ClusterView& cluster, Grants& grants, ObjectId id,
+                          const ObjectRow& row);
+// A Carrier::Gate that never gives up.
+Task<Result<void>> pass_job_gate(JobGate* gate, uint64_t bytes);
+
 class Carrier {
  public:
   // It is awaited before so many bytes move. An error ends the copy.

@@ -19,6 +19,7 @@ class HistoryYield final : public LeaderJob {
   bool makes_room(uint64_t former_bytes) const;
   // What the snapshot kept may go now.
   void snapshot_deleted() { done_up_to_.bytes.clear(); }
+  bool is_short_of_space() const { return room_if_short().has_value(); }
 
  private:
   struct Room {

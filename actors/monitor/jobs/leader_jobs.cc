@@ -31,12 +31,15 @@ LeaderJobs::LeaderJobs(const World& world)
       carrier_(world.head, world.store, world.grants, copier_, world.space),
       mover_(world.head, world.growth, carrier_) {}
 
-void LeaderJobs::begin_work() {
+void LeaderJobs::begin_work(bool is_rehearsal) {
   upkeep_.begin_work();
-  runner_.run(lifecycles_);
-  runner_.run(scheduler_);
+  if (!is_rehearsal) {
+    runner_.run(lifecycles_);
+    runner_.run(scheduler_);
+  }
   runner_.run(yield_);
   runner_.run(packer_);
+  if (is_rehearsal) return;
   runner_.run(repacker_);
   runner_.run(mover_);
 }
@@ -69,6 +72,8 @@ void LeaderJobs::applied(const Command& command, const std::vector<Event>& event
       return runner_.wake(job::kMove, command.index);
     case Type::SetMoveRule:
       return runner_.wake(job::kMove, Mover::kRules);
+    case Type::RegainShape:
+      return runner_.wake(job::kMove, Mover::kEvacuating);
     case Type::ControlTask:
     case Type::RegisterNode:
     case Type::SetNodeState:

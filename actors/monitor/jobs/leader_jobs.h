@@ -32,8 +32,11 @@ class LeaderJobs {
 
   // The jobs that end no content. They also run during a restore or a rebuild.
   void begin() { upkeep_.begin(); }
-  // The others, when the cluster knows its groups and objects.
-  void begin_work();
+  // The others, when the cluster knows its groups and objects. A rehearsal applies no rules, and
+  // rewrites nothing, because that would fetch content which nobody reads.
+  void begin_work(bool is_rehearsal);
+  JobRunner& runner() { return runner_; }  // for the jobs of the vault
+  bool is_short_of_space() const { return yield_.is_short_of_space(); }
   void stop();
   void applied(const Command& command, const std::vector<Event>& events);
 

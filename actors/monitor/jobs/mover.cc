@@ -50,6 +50,7 @@ std::vector<JobLane> Mover::lanes() const {
   std::vector<JobLane> lanes;
   for (const MoveOrderRow& row : open_orders()) lanes.push_back(row.order.number);
   lanes.push_back(kRules);
+  if (evacuator_.has_work()) lanes.push_back(kEvacuating);
   if (spreader_.has_work()) lanes.push_back(kSpreading);
   return lanes;
 }
@@ -57,6 +58,7 @@ std::vector<JobLane> Mover::lanes() const {
 JobState Mover::state() const {
   const std::vector<MoveOrderRow> orders = open_orders();
   if (orders.empty() && spreader_.is_moving()) return {true, "the content of crowded groups"};
+  if (orders.empty() && evacuator_.has_work()) return {true, "restored content, to its own pools"};
   if (orders.empty()) {
     return {passes_.contains(kRules) && passes_.at(kRules).has_worked, "cold files, by rules"};
   }
@@ -71,6 +73,7 @@ JobState Mover::state() const {
 Task<Result<JobStep>> Mover::step(JobLane lane, JobGate& gate) {
   DFS_AWAIT_OK(carrier_.give_up_rest());
   if (lane == kSpreading) co_return DFS_AWAIT(spreader_.step(gate));
+  if (lane == kEvacuating) co_return DFS_AWAIT(evacuator_.step(gate));
   last_lane_ = lane;
   std::erase_if(passes_,
                 [&](auto& each) { return each.first != kRules && !open_order(each.first); });

@@ -8,6 +8,7 @@
 
 #include "actors/monitor/buckets/expiry.h"
 #include "actors/monitor/jobs/carrier.h"
+#include "actors/monitor/jobs/evacuator.h"
 #include "actors/monitor/jobs/spreader.h"
 #include "actors/monitor/moves/move_walk.h"
 
@@ -17,9 +18,14 @@ class Mover final : public LeaderJob {
  public:
   static constexpr JobLane kRules = 0;  // the lane of an order is its number
   static constexpr JobLane kSpreading = UINT64_MAX;
+  static constexpr JobLane kEvacuating = UINT64_MAX - 1;
 
   Mover(const Leadership& head, const PoolGrowth& growth, Carrier& carrier)
-      : LeaderJob(job::kMove), head_(head), carrier_(carrier), spreader_(head, growth, carrier) {}
+      : LeaderJob(job::kMove),
+        head_(head),
+        carrier_(carrier),
+        spreader_(head, growth, carrier),
+        evacuator_(head, carrier) {}
 
   JobPace pace() const override;
   std::vector<JobLane> lanes() const override;
@@ -59,6 +65,7 @@ class Mover final : public LeaderJob {
   const Leadership& head_;
   Carrier& carrier_;
   Spreader spreader_;
+  Evacuator evacuator_;
   std::map<JobLane, Pass> passes_;
   JobLane last_lane_ = kRules;
   LogIndex rules_seen_ = 0;  // changes with each rule

@@ -6,11 +6,6 @@ namespace dfs {
 
 namespace {
 
-Task<Result<void>> pass_job_gate(JobGate* gate, uint64_t bytes) {
-  (void)DFS_AWAIT(gate->pass(bytes));
-  co_return Result<void>();
-}
-
 // Empty if the object has died.
 std::vector<GroupId> present_groups(Table& table, ObjectId id) {
   auto row = Rows(table).get<ObjectRow>(keys::object(id));

@@ -143,6 +143,9 @@ Result<JudgeBlocksReply> UploadKeeper::judge_blocks(Rows& rows, const JudgeBlock
       if (!unfinished) verdict = verdict_of(head_.cluster, **object, block);
       DFS_VALUE(const auto of_move, verdict_of_move(rows, head_.cluster, **object, block));
       if (of_move) verdict = *of_move;
+      // The block may be one of a fetch that is under way.
+      const bool is_absent = (*object)->absence != Absence::none;
+      if (is_absent && (*object)->state == ObjectState::live) verdict = {Verdict::pending};
       const bool deletes_blindly = request.node != 0 && !request.proves_moves;
       if (verdict.verdict == Verdict::moved && deletes_blindly) verdict = {Verdict::pending};
     } else if (block.object != 0 && judge->settled(block.object)) {

@@ -186,6 +186,8 @@ Result<PoolView> UploadKeeper::pool_of_move(Rows& rows, const PlanFile& request,
   const PoolView& pool = head_.cluster.pool_or_default(request.pool);
   DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
   if (std::ranges::count(moves, ObjectMove{request.object, pool.id}) > 0) return pool;
+  DFS_VALUE(const auto object, rows.get<ObjectRow>(keys::object(request.object)));
+  if (object && object->absence == Absence::in_vault) return pool;
   return Error{Code::conflict, "no move of the object to that pool is under way"};
 }
 

@@ -2,6 +2,7 @@
 #include <map>
 #include <set>
 
+#include "actors/monitor/content/absent_objects.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/content/whole_blocks.h"
 #include "actors/monitor/mounts/callers.h"
@@ -54,6 +55,14 @@ class SlicePage {
     return {};
   }
 
+  const AbsentObjects& absent() const { return absent_; }
+  // The last slice has brought the only absent object.
+  void take_back() {
+    list_.slices.pop_back();
+    list_.objects.pop_back();
+    absent_ = {};
+  }
+
  private:
   // A grant opens the whole pack. So the reader gets only the key of this member.
   Result<void> add_member(const Slice& slice) {
@@ -72,6 +81,7 @@ class SlicePage {
 
   Result<void> add_object(ObjectId id) {
     DFS_VALUE(ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
+    absent_.note(id, row);
     if (has_customer_key(row.seal)) {
       row.seal.key.bytes.assign(kKeyBytes, '\0');
     } else if (row.seal.cipher != Cipher::none) {
@@ -97,6 +107,7 @@ class SlicePage {
   std::set<ObjectId> objects_;
   std::set<GroupId> groups_;
   std::map<ObjectId, std::string> pack_keys_;
+  AbsentObjects absent_;
   size_t bytes_ = 0;
 };
 
@@ -165,7 +176,9 @@ Result<SliceList> slices_of_pack(Rows& rows, const ClusterView& cluster, ObjectI
   SliceList list{.info = {}, .until = UINT64_MAX, .path = "pack " + std::to_string(pack)};
   list.info.size = row.size;
   const Unwrap unused;
-  DFS_CHECK(SlicePage(rows, cluster, unused, list).add({0, row.size, pack, 0}));
+  SlicePage page(rows, cluster, unused, list);
+  DFS_CHECK(page.add({0, row.size, pack, 0}));
+  DFS_CHECK(page.absent().check());
   return list;
 }
 
@@ -181,14 +194,18 @@ Result<SliceList> slices_of(Rows& rows, const ClusterView& cluster, const Found&
     DFS_CHECK(page.add_bytes(rest, {inode.content, inode.encrypted}));
   }
   const auto add = [&](const Slice& slice) -> Result<bool> {
-    if (page.has_reached(slice.file_offset < range.end() ? kInRange : kBehindRange)) {
-      list.until = slice.file_offset;
-      return false;
+    const bool is_in_range = slice.file_offset < range.end();
+    if (is_in_range ? !page.has_reached(kInRange)
+                    : !page.has_reached(kBehindRange) && !page.absent().any()) {
+      DFS_CHECK(page.add(slice));
+      if (is_in_range || !page.absent().any()) return true;
+      page.take_back();  // the reader does not wait for what it has not asked for
     }
-    DFS_CHECK(page.add(slice));
-    return true;
+    list.until = slice.file_offset;
+    return false;
   };
   DFS_CHECK(visit_slices(rows, inode.slices, range.offset, UINT64_MAX, add));
+  DFS_CHECK(page.absent().check());
   return list;
 }
 

@@ -6,6 +6,7 @@
 #include "actors/monitor/content/replacement.h"
 #include "actors/monitor/moves/operations.h"
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/rows/vault_rows.h"
 
 namespace dfs {
 
@@ -49,6 +50,7 @@ Result<Done> begin_moves(VersionedRows& rows, const BeginMoves& command) {
     const std::string key = keys::object(move.object);
     DFS_VALUE(auto row, rows.get<ObjectRow>(key));
     if (!row || row->state != ObjectState::live || row->pack != 0) continue;
+    if (row->absence != Absence::none) continue;
     if (is_small_object(move.object)) {
       mark_moved(rows, *row, row->pool);
       DFS_CHECK(place_small_object(rows, move.object, *row, move.pool));
@@ -100,7 +102,9 @@ Result<Done> finish_move(VersionedRows& rows, const FinishMove& command) {
   DFS_VALUE(const std::set<PoolId> former, pools_of_layout(rows, row->layout(id)));
   DFS_VALUE(const std::set<PoolId> target, pools_of_layout(rows, layout));
   // A move within the pool is nobody's choice, and brings no plain bytes into an encrypted pool.
-  const bool spreads = rows.level() >= kServersLevel && former == target;
+  DFS_VALUE(const ShapesRow shapes, shapes_of(rows));
+  const auto is_target = [&](PoolId pool) { return target.contains(shapes.meant(pool)); };
+  const bool spreads = rows.level() >= kServersLevel && std::ranges::all_of(former, is_target);
   upload.content_wrapped = spreads || row->seal.cipher != Cipher::none;
   DFS_VALUE(upload, with_all_copies(rows, std::move(upload), Replacement::move));
   DFS_CHECK(accept_blocks(rows, upload));

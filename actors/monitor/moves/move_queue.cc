@@ -80,6 +80,7 @@ Result<void> MoveQueue::examine_object(Rows& rows, const ClusterView& cluster, O
   const PoolView* const to = cluster.pool_named(file.pool.empty() ? kDefaultPool : file.pool);
   DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(id)));
   if (to == nullptr || !row || row->state != ObjectState::live) return {};
+  if (row->absence == Absence::lost) return {};
   DFS_VALUE(const auto pool, pool_of_object(rows, id, *row));
   if (!pool || (*pool == to->id && !has_blocks_outside(cluster, *row, to->id))) return {};
   const PoolView& from = cluster.pool(*pool);

@@ -65,6 +65,7 @@ Result<MoveBatch> SpreadWalk::next_batch(Rows& rows, const ClusterView& cluster)
 // If not, its bytes count for its groups.
 bool SpreadWalk::must_move(const ObjectRow& row) {
   if (row.state != ObjectState::live || row.groups.empty() || row.block_bytes == 0) return false;
+  if (row.absence != Absence::none) return false;
   GroupBytes own = bytes_by_group(row);
   std::erase_if(own, [this](const auto& each) { return !goals_.contains(each.first); });
   bool overflows = false;

@@ -28,6 +28,7 @@ Result<std::optional<ObjectFacts>> facts_of(Rows& rows, const ClusterView& clust
     DFS_VALUE(const auto importing, rows.get<FoundPackRow>(keys::found_pack(id)));
     if (importing && cluster.rebuilding()) return none;
     facts.layout = row->layout(id);
+    facts.in_vault = row->absence == Absence::in_vault;
   }
   return std::optional(std::move(facts));
 }

@@ -36,18 +36,14 @@ Result<Identity> begin_incarnation(NewIncarnation next, Replay& replay, Disk& di
   entry.index = first_number_of(next.number, restored.index) - 1;
   entry.term = first_number_of(next.number, restored.term);
   entry.time_ms = restored.time_ms;
-  const auto impose = [&]<Message M>(const M& command) {
-    ++entry.index;
-    entry.type = M::kType;
-    entry.body = encode(command);
-    return replay.impose(entry);
-  };
+  const Impose impose{replay, entry};
   const auto left_out = [&] { return entry.index - restored.index; };
   DFS_VALUE(ChangeMembers members, replay.members());
   next.head.id = ++members.last_id;
   members.members = {next.head};
   DFS_CHECK(impose(BeginRestore{next.number, left_out(), next.last_node}));
-  DFS_CHECK(impose(lock::RenumberUsers{left_out(), next.number - next.restored}));
+  DFS_CHECK(impose(lock::RenumberUsers{left_out(), next.number - next.restored, next.cluster}));
+  if (next.go_on) DFS_CHECK(next.go_on(impose));
   DFS_CHECK(impose(members));
   DFS_CHECK(replay.table().flush());
   DFS_CHECK(

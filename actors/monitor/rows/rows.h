@@ -117,6 +117,10 @@ struct XattrRow {
 
 enum class ObjectState : uint8_t { live = 1, dead = 2 };
 
+// After a restore from a vault, an object has no blocks until it is fetched (../vault.md). Its
+// layout then tells only its pool.
+enum class Absence : uint8_t { none = 0, in_vault = 1, lost = 2 };
+
 // The immutable bytes of one upload. Its layout changes when it moves to another pool (moves.md).
 struct ObjectRow {
   static constexpr bool kVersioned = false;
@@ -147,9 +151,10 @@ struct ObjectRow {
   uint64_t uses = 0;
   uint64_t used_bytes = 0;  // of a small object in use that has no `size`
   bool passes_on = false;   // of an index: it is one use of each object that it names
+  Absence absence = Absence::none;
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
              copies, slices, pool, pack, pack_offset, code, placed, visited, left, former_packs,
-             resident, uses, used_bytes, passes_on)
+             resident, uses, used_bytes, passes_on, absence)
 
   Layout layout(ObjectId id) const { return {id, block_bytes, groups, overrides, code}; }
 };

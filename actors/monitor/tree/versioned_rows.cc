@@ -4,6 +4,7 @@
 
 #include "actors/monitor/rows/audiences.h"
 #include "actors/monitor/tallies/tallies.h"
+#include "actors/monitor/tallies/vault_ledger.h"
 #include "actors/monitor/tree/names.h"
 #include "actors/monitor/tree/quotas.h"
 #include "actors/monitor/tree/sharing_index.h"
@@ -76,6 +77,7 @@ Result<void> VersionedRows::settle() {
   if (level_ >= kSharingLevel) DFS_CHECK(index_shares(changes));
   DFS_CHECK(charge_quotas(changes));
   DFS_CHECK(keep_tallies(changes));
+  DFS_CHECK(follow_for_vault(*this));
   involve(requester_.uid);
   DFS_CHECK(list_for_audience(*this, level_, involved_));
   const auto kept = get<KeptRow>(keys::kept());

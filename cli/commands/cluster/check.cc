@@ -56,6 +56,9 @@ int fsck(Context& context, const FsckCommand& command) {
   } else {
     for (const std::string& line : summary_lines(*summary)) context.print(line);
   }
+  if (summary->in_vault > 0) {
+    context.warn("not checked, because still in the vault: " + counted(summary->in_vault, "file"));
+  }
   if (context.status() != kExitOk) return context.status();
   return summary->findings == 0 ? kExitOk : kExitFailed;
 }

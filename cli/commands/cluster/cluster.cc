@@ -10,6 +10,7 @@
 #include "cli/terminal/colours.h"
 #include "cli/views/nodes_view.h"
 #include "cli/views/tokens_view.h"
+#include "cli/views/vault_view.h"
 #include "messages/clocks.h"
 
 namespace dfs::cli {
@@ -203,6 +204,7 @@ void print_summary(Context& context, const StatusView& view) {
   context.print("pool     " + counted(pool.replicas, "copy") + " of each block, at least " +
                 std::to_string(pool.min_copies) + " to write; " + states);
   if (status.archive.kept) context.print("archive  " + archive_text(status.archive));
+  if (!status.vault.role.empty()) context.print("vault    " + vault_lag_text(status.vault));
   if (!view.led) context.print("         " + freshness_text(status.freshness));
 }
 

@@ -50,9 +50,9 @@ void declare_doctor_command(Command dfsctl) {
       .notes(
           "It checks ports, clocks, versions, settings, copies, tokens and certificates, the "
           "archive,\n"
-          "the keys and the disks. It ends with 1 if it finds a problem, and with 0 if it finds "
-          "only\n"
-          "warnings.")
+          "the vault, the keys and the disks. It ends with 1 if it finds a problem, and with 0 if "
+          "it\n"
+          "finds only warnings.")
       .runs(doctor);
 }
 const Registration kDoctorCommand(Section::cluster, {"doctor"}, declare_doctor_command);

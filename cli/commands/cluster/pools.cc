@@ -1,9 +1,11 @@
 // pool list|create|set|rotate-key|export-key|import-key, setattr
 
+#include "actors/client/ask.h"
 #include "broker/config.h"
 #include "cli/commands.h"
 #include "cli/commands/cluster/moves.h"
 #include "cli/local/key_file.h"
+#include "messages/cluster/vault.h"
 
 namespace dfs::cli {
 
@@ -47,6 +49,7 @@ int list_pools(Context& context) {
 struct PoolOptions {
   SetPool request;
   std::string code;
+  std::string vault;
 };
 
 int set_pool(Context& context, const PoolOptions& options) {
@@ -59,6 +62,12 @@ int set_pool(Context& context, const PoolOptions& options) {
   auto reply =
       context.session().run<SetPoolReply>([&](Client& client) { return client.set_pool(request); });
   if (!reply) return context.fail(request.name, reply.error());
+  if (!options.vault.empty()) {
+    const SetPoolVault choice{request.name, options.vault == "off"};
+    const auto chosen = context.session().run<VaultChanged>(
+        [&](Client& client) { return ask_monitor(client, choice); });
+    if (!chosen) return context.fail(request.name, chosen.error());
+  }
   if (context.json()) {
     JsonLine line;
     line.add("command", context.command).add("pool", request.name).add("id", reply->id);
@@ -214,6 +223,8 @@ void add_pool_options(Command command, bool create) {
   command.option("--class", pool.disk_class, "use only such disks, for example ssd; or any");
   command.flag("--encrypted", pool.encrypted,
                "clients encrypt what they put from now on; nothing takes that back");
+  command.option("--vault", options.vault, "off: the vault leaves its content out")
+      .one_of({"on", "off"});
 }
 
 }  // namespace

@@ -127,6 +127,26 @@ Scenario draw_scenario(uint64_t seed) {
   return scenario;
 }
 
+Scenario draw_vault_scenario(uint64_t seed) {
+  Scenario scenario = draw_scenario(seed);
+  Random random(seed ^ 0x7a017ull);
+  VaultScenario& vault = scenario.vault.emplace();
+  vault.settings.every_ms = random.between(1000, 2000);
+  vault.settings.keep_ms = random.between(5000, 8000);
+  vault.settings.history = random.chance(0.25);
+  vault.check_period = some_ms(random, 1000, 5000);
+  if (random.chance(0.85)) {
+    const auto some = [&random] { return random.unit() / 10; };
+    vault.faults = {some(), some(), some(), some(), 1500, 1500};
+  }
+  std::vector<Rescue>& rescues = scenario.rescues;
+  if (rescues.empty() && random.chance(0.7)) rescues.push_back(Rescue::vault);
+  for (Rescue& rescue : rescues) {
+    if (random.chance(0.6)) rescue = Rescue::vault;
+  }
+  return scenario;
+}
+
 std::string Scenario::describe() const {
   std::string text;
   for (const SetPool& pool : pools) {
@@ -147,8 +167,11 @@ std::string Scenario::describe() const {
   add(transitions, "transitions");
   add(loses_moved_copy, "a disk is lost after a move");
   for (const Rescue rescue : rescues) {
-    add(true, rescue == Rescue::backup ? "restore from a backup" : "restore from the archive");
+    add(rescue == Rescue::archive, "restore from the archive");
+    add(rescue == Rescue::backup, "restore from a backup");
+    add(rescue == Rescue::vault, "restore from the vault");
   }
+  add(vault && vault->settings.history, "the vault has history");
   return text + options.describe();
 }
 

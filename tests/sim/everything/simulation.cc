@@ -2,12 +2,14 @@
 
 #include <deque>
 
+#include "messages/cluster/jobs.h"
 #include "tests/sim/checkers.h"
 #include "tests/sim/everything/auditor.h"
 #include "tests/sim/everything/disaster.h"
 #include "tests/sim/everything/ending.h"
 #include "tests/sim/everything/safety_watch.h"
 #include "tests/sim/everything/set_up.h"
+#include "tests/sim/everything/vault_drill.h"
 #include "tests/sim/mounts/audit.h"
 #include "tests/sim/nemesis.h"
 
@@ -33,7 +35,11 @@ struct Era {
 
 class Run {
  public:
-  Run(const Scenario& scenario, bool verbose) : stage_(scenario) {
+  Run(const Scenario& scenario, bool verbose)
+      : bucket_([this] { return world_.processes().front()->right_wall_ms(); },
+                scenario.options.seed),
+        stage_(scenario) {
+    if (scenario.vault) drill_.emplace(stage_, bucket_, scenario.vault->check_period);
     world_.verbose = verbose;
     world_.after_event = [this](Process* process) {
       if (process != nullptr && era_ != nullptr) era_->copies.after_event(*process);
@@ -50,7 +56,7 @@ class Run {
   Report run() {
     bool goes_on = set_up();
     for (const Rescue rescue : stage_.scenario.rescues) {
-      goes_on = goes_on && work(false) && lose_heads(rescue);
+      goes_on = goes_on && work(false) && (rescue == Rescue::vault ? burn() : lose_heads(rescue));
     }
     if (goes_on && work(true)) end();
     Report report;
@@ -79,7 +85,27 @@ class Run {
     if (!stage_.ticket.empty()) {
       Cluster::client(cluster_.operator_process()).set_ticket(stage_.ticket);
     }
-    return !stage_.scenario.nearly_full || stage_.must("the ballast", fill_nearly());
+    if (stage_.scenario.nearly_full && !stage_.must("the ballast", fill_nearly())) return false;
+    return !drill_ || (drill_->add(stage_.scenario.vault->settings) && note_safe_point());
+  }
+
+  // No restore goes back before this point, because the ledger could not follow.
+  bool note_safe_point() {
+    if (!drill_) return true;
+    bucket_.faults = {};
+    world_.run_for(seconds(2));
+    if (!stage_.must("resuming", release_tasks(stage_)) ||
+        !stage_.must("a change", change_something()) || !drill_->await_point()) {
+      return false;
+    }
+    safe_ms_ = drill_->watch->points().back().time_ms;
+    bucket_.faults = stage_.scenario.vault->faults;
+    return true;
+  }
+
+  Done change_something() {
+    DFS_AWAIT_OK(stage_.client().make_dir(stage_.ledger.fresh_name("/mark"), false));
+    co_return Result<void>();
   }
 
   Done seat_users() {
@@ -109,18 +135,30 @@ class Run {
     }
     world_.network().options() = stage_.options.network;
     world_.pool_timing() = stage_.options.pool;
-    for (Process* process : user_processes_) process->out_of_service = false;
-    cluster_.start_all();
+    seat_users_again();
     operator_.begin();
     era_->nemesis.begin();
-    const Duration end = world_.now() + stage_.scenario.work;
+    let_users_work(stage_.scenario.work);
+    operator_.end();
+    return end_users();
+  }
+
+  void seat_users_again() {
+    for (Process* process : user_processes_) process->out_of_service = false;
+    cluster_.start_all();
+  }
+
+  void let_users_work(Duration time) {
+    const Duration end = world_.now() + time;
     while (world_.now() < end && stage_.findings.good()) {
       for (User& user : users_) user.poll();
       const std::string failure = cluster_.revive();
       if (!failure.empty()) stage_.findings.fault(failure);
       world_.run_for(std::chrono::milliseconds(100));
     }
-    operator_.end();
+  }
+
+  bool end_users() {
     for (Process* process : user_processes_) {
       process->kill(Crash::machine);
       process->out_of_service = true;
@@ -153,16 +191,60 @@ class Run {
     if (rescue == Rescue::backup && !operator_.backups.empty()) {
       backup = world_.random().pick(operator_.backups);
     }
-    operator_.backups.clear();
-    for (const auto& process : world_.processes()) {
-      for (size_t i = 0; i < process->tables(); ++i) process->table(i).changed = nullptr;
-    }
+    forget_era();
     Disaster disaster(stage_, world_.random().fork());
     disaster.strike(backup);
     if (!end_harms()) return false;
     era_ = nullptr;
     return disaster.restore() && settle_heads() && check_promises() &&
-           stage_.must("clearing the rubble", disaster.clear_rubble());
+           stage_.must("clearing the rubble", disaster.clear_rubble()) && note_safe_point();
+  }
+
+  void forget_era() {
+    operator_.backups.clear();
+    for (const auto& process : world_.processes()) {
+      for (size_t i = 0; i < process->tables(); ++i) process->table(i).changed = nullptr;
+    }
+  }
+
+  // The users work again while the content is still in the vault, and while the head restarts.
+  bool burn() {
+    forget_era();
+    drill_->set_fire();
+    if (!end_harms()) return false;
+    era_ = nullptr;
+    Random& random = world_.random();
+    std::vector<VaultPoint> points = drill_->watch->points();
+    std::erase_if(points, [this](const VaultPoint& point) { return point.time_ms < safe_ms_; });
+    const int64_t until_ms = random.chance(0.5) ? random.pick(points).time_ms : INT64_MAX;
+    const bool on_one = !stage_.scenario.nearly_full && random.chance(0.7);
+    const Result<int64_t> state_ms =
+        drill_->restore(drill_->cluster(), on_one ? 1 : cluster_.storages().size(), until_ms);
+    if (!state_ms) stage_.findings.fault("the restore fails: " + state_ms.error().describe());
+    if (!state_ms) return false;
+    stage_.count(until_ms == INT64_MAX ? "restores: from the vault"
+                                       : "restores: to an earlier point");
+    stage_.left_alone.clear();
+    stage_.ledger.go_back_to(*state_ms);
+    if (!stage_.scenario.vault->settings.history) {
+      stage_.ledger.give_up(
+          [](const Promise& each) { return each.kind == Promise::Kind::history; });
+    }
+    if (!stage_.must("slowing the fetch", slow_fetch())) return false;
+    seat_users_again();
+    let_users_work(seconds(2));
+    Process& head = *cluster_.monitors().front();
+    if (random.chance(0.5)) head.kill(Crash::machine);
+    drill_->start_all_machines();
+    let_users_work(seconds(1));
+    return end_users() && check_promises() && stage_.must("resuming", release_tasks(stage_)) &&
+           drill_->await_home() && settle_heads() && check_counts() && note_safe_point();
+  }
+
+  Done slow_fetch() {
+    const ControlTask limit{job::kFetch.id, TaskAction::limit, 20'000};
+    DFS_AWAIT_OK(stage_.client().control_task(limit));
+    co_return Result<void>();
   }
 
   bool settle_heads() {
@@ -183,6 +265,8 @@ class Run {
     if (!end_harms() || !settle_heads() || !stage_.must("resuming", release_tasks(stage_))) {
       return false;
     }
+    if (!note_safe_point()) return false;
+    bucket_.faults = {};
     if (stage_.scenario.nearly_full &&
         !stage_.must("making room in a full cluster", thin_out_full_cluster(stage_))) {
       return false;
@@ -192,6 +276,7 @@ class Run {
            stage_.must("freeing all space", empty_cluster(stage_)) && is_healthy();
   }
 
+  SimBucket bucket_;  // first: the heads use it until they end
   Stage stage_;
   World& world_ = stage_.world;
   Cluster& cluster_ = stage_.cluster;
@@ -202,6 +287,8 @@ class Run {
   std::deque<Era> eras_;  // the timers of a former nemesis may still fire
   Era* era_ = nullptr;    // null during a restore
   bool has_lost_disk_ = false;
+  std::optional<VaultDrill> drill_;
+  int64_t safe_ms_ = 0;
 };
 
 }  // namespace

@@ -1,0 +1,157 @@
+#include "actors/client/recovery/vault_kit.h"
+
+#include <algorithm>
+#include <map>
+
+#include "actors/client/ask.h"
+#include "messages/cluster/servers.h"
+#include "messages/crypto/hashes.h"
+#include "messages/key_wrap.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr std::string_view kKitFormat = "zdfs-kit-1";
+constexpr size_t kKitLineBytes = 64;
+constexpr size_t kKitChecksumDigits = 16;
+constexpr PasswordCost kKitCostMax{16, 1 << 30};
+// The head tries a silent bucket six times.
+constexpr Duration kBucketTrialMax = std::chrono::minutes(4);
+
+struct SealedKit {
+  Blob salt = {};
+  uint64_t passes = 0;
+  uint64_t memory_bytes = 0;
+  Blob kit = {};
+  DFS_FIELDS(salt, passes, memory_bytes, kit)
+};
+
+std::string_view without_blanks(std::string_view text) {
+  constexpr std::string_view kBlanks = " \t\r\"'";
+  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
+  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
+}
+
+// The values of the lines `name = value`, in their order. It passes over all other lines.
+std::map<std::string, std::vector<std::string>> values_by_name(std::string_view text) {
+  std::map<std::string, std::vector<std::string>> values;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const size_t sign = line.find('=');
+    if (sign == line.npos) continue;
+    std::string name(without_blanks(line.substr(0, sign)));
+    std::ranges::transform(name, name.begin(),
+                           [](char c) { return c >= 'A' && c <= 'Z' ? char(c - 'A' + 'a') : c; });
+    if (name.starts_with("export ")) name.erase(0, name.find(' ') + 1);
+    values[name].emplace_back(without_blanks(line.substr(sign + 1)));
+  }
+  return values;
+}
+
+std::string kit_checksum(std::string_view sealed) {
+  return to_hex(hash_bytes(HashKind::sha256, sealed)).substr(0, kKitChecksumDigits);
+}
+
+Result<WrappingKey> key_of_kit(std::string_view passphrase, const SealedKit& sealed) {
+  DFS_VALUE(PasswordHash hash,
+            hash_password(passphrase, sealed.salt.bytes, {sealed.passes, sealed.memory_bytes}));
+  return WrappingKey{0, std::move(hash.hash.bytes)};
+}
+
+}  // namespace
+
+Result<std::string> kit_text(const VaultKit& kit, std::string_view passphrase,
+                             const PasswordCost& cost) {
+  if (passphrase.size() < kPassphraseBytesMin) {
+    return Error{Code::invalid,
+                 "the passphrase needs at least 8 characters; the kit opens all data"};
+  }
+  SealedKit sealed{{secure_random(kSaltBytes)}, cost.passes, cost.memory_bytes};
+  DFS_VALUE(const WrappingKey key, key_of_kit(passphrase, sealed));
+  sealed.kit.bytes = wrap(key, kKitFormat, encode(kit), secure_random);
+  const std::string bytes = encode(sealed);
+  std::string text =
+      "# The kit of a ZDFS vault. Keep it and its passphrase outside of the cluster's building.\n"
+      "# It brings the cluster back: dfsd server --data DIR --from-vault THIS_FILE\n";
+  const auto add = [&text](const char* name, std::string_view value) {
+    text.append(name).append(" = \"").append(value).append("\"\n");
+  };
+  add("format", kKitFormat);
+  add("cluster", kit.cluster);
+  add("vault", kit.place.address);
+  add("endpoint", kit.place.endpoint);
+  const std::string body = to_base64(bytes);
+  for (size_t at = 0; at < body.size(); at += kKitLineBytes) {
+    add("sealed", body.substr(at, kKitLineBytes));
+  }
+  add("checksum", kit_checksum(bytes));
+  return text;
+}
+
+Result<VaultKit> open_kit(std::string_view text, std::string_view passphrase) {
+  auto values = values_by_name(text);
+  const std::vector<std::string>& format = values["format"];
+  if (format.empty() || !format.front().starts_with("zdfs-kit-")) {
+    return Error{Code::invalid, "this is no kit; give the file that dfsctl vault add has written"};
+  }
+  if (format.front() != kKitFormat) {
+    return Error{Code::unsupported, "a newer version has written this kit; install that version"};
+  }
+  std::string body;
+  for (const std::string& line : values["sealed"]) body += line;
+  const std::string bytes = from_base64(body).value_or("");
+  const Result<SealedKit> sealed = decode<SealedKit>(bytes);
+  if (values["checksum"] != std::vector{kit_checksum(bytes)} || !sealed ||
+      sealed->salt.bytes.size() != kSaltBytes || sealed->passes > kKitCostMax.passes ||
+      sealed->memory_bytes > kKitCostMax.memory_bytes) {
+    return Error{Code::corrupt, "the kit is damaged or cut off; use another copy of it"};
+  }
+  DFS_VALUE(const WrappingKey key, key_of_kit(passphrase, *sealed));
+  const Result<std::string> plain = unwrap(key, kKitFormat, sealed->kit.bytes);
+  if (!plain) return Error{Code::denied, "the passphrase does not open this kit"};
+  return decode<VaultKit>(*plain);
+}
+
+bool is_kit_like(std::string_view text, const VaultKit& kit) {
+  auto values = values_by_name(text);
+  return values["format"] == std::vector{std::string(kKitFormat)} &&
+         values["cluster"] == std::vector{kit.cluster} &&
+         values["vault"] == std::vector{kit.place.address};
+}
+
+Result<VaultKey> parse_vault_key(std::string_view text) {
+  auto values = values_by_name(text);
+  const std::vector<std::string>& names = values["aws_access_key_id"];
+  const std::vector<std::string>& secrets = values["aws_secret_access_key"];
+  if (names.size() != 1 || secrets.size() != 1 || names[0].empty() || secrets[0].empty()) {
+    return Error{Code::invalid,
+                 "a key file has one line aws_access_key_id = KEY, and one line "
+                 "aws_secret_access_key = SECRET"};
+  }
+  if (values.contains("aws_session_token")) {
+    return Error{Code::invalid,
+                 "a key with a session token ends soon; a vault needs a lasting key"};
+  }
+  return VaultKey{names[0], {secrets[0]}};
+}
+
+Task<Result<VaultKit>> try_vault(Client& client, VaultPlace place, VaultKey key) {
+  const AddVault trial{.place = place, .key = key, .dry_run = true};
+  DFS_AWAIT_VALUE(const VaultChanged tried, ask_within(client, trial, kBucketTrialMax));
+  const ExportKeys request;
+  DFS_AWAIT_VALUE(const SavedKeys saved, ask_monitor(client, request));
+  place.address = tried.address;
+  co_return VaultKit{std::move(place), std::move(key), tried.cluster, saved.keys.sealing_secret};
+}
+
+Task<Result<void>> add_vault(Client& client, VaultKit kit, AddVault wanted) {
+  wanted.place = kit.place;
+  wanted.key = kit.key;
+  wanted.cluster = kit.cluster;
+  DFS_AWAIT_OK(ask_within(client, wanted, kBucketTrialMax));
+  co_return Result<void>();
+}
+
+}  // namespace dfs

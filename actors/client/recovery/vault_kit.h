@@ -1,0 +1,42 @@
+// The kit is the one file that a restore from the vault needs. It is text, so a password manager
+// or paper can keep it.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "actors/client/client.h"
+#include "messages/cluster/vault.h"
+#include "messages/crypto/password.h"
+
+namespace dfs {
+
+inline constexpr size_t kPassphraseBytesMin = 8;
+
+// The points have the other keys of the cluster. So the kit stays valid when those change.
+struct VaultKit {
+  VaultPlace place = {};
+  VaultKey key = {};
+  std::string cluster = {};
+  Blob sealing_secret = {};
+  DFS_FIELDS(place, key, cluster, sealing_secret)
+};
+
+// These two take long and much memory, on purpose. `invalid`: the passphrase is too short.
+Result<std::string> kit_text(const VaultKit& kit, std::string_view passphrase,
+                             const PasswordCost& cost = {});
+// `invalid`: it is no kit. `corrupt`: it has changed. `denied`: the passphrase is wrong.
+Result<VaultKit> open_kit(std::string_view text, std::string_view passphrase);
+// Whether the text is a kit for the same vault. It needs no passphrase.
+bool is_kit_like(std::string_view text, const VaultKit& kit);
+
+// Reads the two lines of an AWS profile. `invalid` if one is missing, or comes twice.
+Result<VaultKey> parse_vault_key(std::string_view text);
+
+// Has the leader try the bucket, and returns the kit for it. The cluster does not change.
+Task<Result<VaultKit>> try_vault(Client& client, VaultPlace place, VaultKey key);
+// Gives the cluster the vault of a kit, with the settings of `wanted`. `invalid` if the kit is that
+// of another cluster.
+Task<Result<void>> add_vault(Client& client, VaultKit kit, AddVault wanted);
+
+}  // namespace dfs

@@ -1,0 +1,97 @@
+// The vault: its state, and the two steps that set one up. The second one reads the kit back.
+
+import { address, ask, put, remove } from "./api.js";
+import { ask_to_destroy, field } from "./dialog.js";
+import { h } from "./dom.js";
+import { bytes, duration, moment, rate } from "./format.js";
+import { area_field, input_field, notice, number_field, page_form, with_hint } from "./forms.js";
+import { save_file } from "./save_file.js";
+import { t } from "./text.js";
+import { toast } from "./toast.js";
+
+const kit_bytes_max = 48 * 1024;
+const day_ms = 86_400_000;
+
+// "up to date", or how far the newest point is behind.
+export function vault_lag({ role, current, age_ms, point_index }) {
+  if (role === "rehearsal") return t("vault_rehearsal");
+  if (role === "replaced") return t("vault_replaced");
+  if (point_index === 0) return t("vault_first_copy");
+  return current || age_ms === 0 ? t("archive_current") : duration(age_ms);
+}
+
+const secret_field = (name, label, more = {}) => input_field(name, label,
+  { type: "password", autocomplete: "new-password", required: true, ...more });
+
+function set_up(stem, again) {
+  async function download({ passphrase_again, ...order }) {
+    if (order.passphrase !== passphrase_again) throw new Error(t("vault_passphrases_differ"));
+    const answer = await ask("POST", address("vault/kit"), { body: order });
+    const content = await answer.blob().catch(() => { throw new Error(t("download_broke")); });
+    save_file(`${stem}.kit`, content);
+    return notice("", t("downloaded_as", { name: `${stem}.kit`, size: bytes(content.size) }));
+  }
+  async function begin({ kit, passphrase, days }) {
+    if (kit.size > kit_bytes_max) throw new Error(t("vault_no_kit"));
+    await put(address("vault"), { kit: await kit.text(), passphrase, keep_ms: days * day_ms });
+    toast(t("vault_begun"));
+    again();
+  }
+  const needed = { required: true };
+  return [
+    !isSecureContext && notice("weak", t("keys_plain_http")),
+    page_form(t("vault_download_kit"), [h("h3", {}, t("vault_first")),
+      input_field("address", t("vault_address"), { ...needed, placeholder: "s3://BUCKET/PREFIX" }),
+      input_field("endpoint", t("vault_endpoint"), { ...needed, placeholder: "https://HOST" }),
+      input_field("access_key", t("vault_access_key"), needed),
+      secret_field("secret_key", t("vault_secret_key")),
+      h("details", {}, h("summary", {}, t("vault_more")), input_field("region", t("vault_region")),
+        area_field("authorities", t("vault_authorities"), "", 4)),
+      with_hint(secret_field("passphrase", t("vault_passphrase"), { minlength: 8 }),
+        t("vault_passphrase_text")),
+      secret_field("passphrase_again", t("vault_passphrase_again"))],
+    [{ text: t("vault_download_kit"), look: "primary", send: download }]),
+    page_form(t("vault_begin"), [h("h3", {}, t("vault_second")),
+      field(t("vault_kit"), h("input", { type: "file", name: "kit", required: true })),
+      secret_field("passphrase", t("vault_kit_passphrase")),
+      number_field("days", t("vault_days"), { ...needed, min: 1, max: 36_500, value: 30 })],
+    [{ text: t("vault_begin"), send: begin }]),
+  ];
+}
+
+function state_of(vault, again) {
+  const tile = (title, value, text) => h("div", { class: "tile" }, h("span", {}, title),
+    h("b", {}, value), h("small", {}, text));
+  async function stop() {
+    const stopped = await ask_to_destroy({ name: vault.address, title: t("vault_remove"),
+      text: t("vault_remove_text"), button: t("vault_remove"),
+      send: () => remove(address("vault")) });
+    if (stopped) again();
+  }
+  return [
+    h("p", {}, h("code", {}, vault.address), " ", vault.endpoint),
+    vault.trouble && notice("bad", vault.trouble),
+    vault.away_objects > 0 && notice("", t("vault_away", { size: bytes(vault.away_bytes) })),
+    vault.lost_objects > 0 && notice("bad", t("vault_lost", { n: vault.lost_objects })),
+    h("section", { class: "tiles" },
+      tile(t("vault_age"), vault_lag(vault), vault.point_index ? moment(vault.point_ms) : ""),
+      tile(t("vault_backlog"), bytes(vault.backlog_bytes), rate(vault.bytes_per_second)),
+      tile(t("vault_size"), bytes(vault.bytes), t("vault_keeps", { time: duration(vault.keep_ms) }))),
+    h("div", { class: "choices" },
+      h("button", { type: "button", onclick: again }, t("vault_refresh")),
+      vault.role !== "rehearsal" && h("button", { type: "button", onclick: stop }, t("vault_remove"))),
+  ];
+}
+
+// `stem` begins the name of the kit's file. `again` draws the page anew.
+export function vault_card(vault, stem, again) {
+  const has_vault = Boolean(vault?.role);
+  const is_good = vault?.role === "writer" && vault.point_index > 0 &&
+    vault.age_ms <= vault.patience_ms;
+  return h("section", { class: "card" },
+    h("header", {}, h("h2", {}, t("vault")), h("span", { class: is_good ? "pill good" : "pill weak" },
+      has_vault ? vault_lag(vault) : t("vault_none"))),
+    h("p", {}, t("vault_text")),
+    has_vault ? state_of(vault, again)
+      : h("details", {}, h("summary", {}, t("vault_set_up")), set_up(stem, again)));
+}

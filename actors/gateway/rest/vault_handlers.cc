@@ -1,0 +1,50 @@
+// The vault. It takes two steps to add one, so that the kit is saved and read back first.
+#include "actors/client/ask.h"
+#include "actors/client/recovery/vault_kit.h"
+#include "actors/gateway/common/content_headers.h"
+#include "actors/gateway/rest/admin_views.h"
+#include "actors/gateway/rest/handlers.h"
+
+namespace dfs::gateway {
+
+Answered download_vault_kit(Call call) {
+  DFS_AWAIT_VALUE(const VaultKitOrder order, body_as<VaultKitOrder>(call));
+  const VaultPlace place{order.address, order.endpoint, order.region, order.authorities};
+  const VaultKey key{order.access_key, {order.secret_key}};
+  DFS_AWAIT_VALUE(const VaultKit kit, try_vault(call.client(), place, key));
+  const auto text = std::make_shared<Result<std::string>>(std::string());
+  const std::function<void()> seal = [text, kit, passphrase = order.passphrase] {
+    *text = kit_text(kit, passphrase);
+  };
+  DFS_AWAIT_OK(run(call.client().bus(), seal));
+  HttpResponse response;
+  response.headers = {{"Content-Type", "application/octet-stream"},
+                      {"Content-Disposition", disposition("attachment", "zdfs.kit")},
+                      {"Cache-Control", "no-store"}};
+  DFS_CO_VALUE(response.body, std::move(*text));
+  co_return response;
+}
+
+Answered put_vault(Call call) {
+  // Only an administrator may make the gateway hash a passphrase.
+  DFS_AWAIT_OK(call.client().status());
+  DFS_AWAIT_VALUE(const VaultOrder order, body_as<VaultOrder>(call));
+  const auto kit = std::make_shared<Result<VaultKit>>(VaultKit());
+  const std::function<void()> open = [kit, order] { *kit = open_kit(order.kit, order.passphrase); };
+  DFS_AWAIT_OK(run(call.client().bus(), open));
+  if (!*kit) co_return Error{Code::invalid, kit->error().text};
+  const AddVault wanted{.keep_ms = order.keep_ms,
+                        .every_ms = order.every_ms,
+                        .patience_ms = order.patience_ms,
+                        .history = order.history};
+  DFS_AWAIT_OK(add_vault(call.client(), **kit, wanted));
+  DFS_AWAIT_VALUE(const ClusterStatus status, call.client().status());
+  co_return json_response(status.vault);
+}
+
+Answered delete_vault(Call call) {
+  const RemoveVault request;
+  co_return answer_of(DFS_AWAIT(ask_monitor(call.client(), request)));
+}
+
+}  // namespace dfs::gateway

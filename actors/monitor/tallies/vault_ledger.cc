@@ -1,0 +1,155 @@
+#include "actors/monitor/tallies/vault_ledger.h"
+
+#include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/rows/tally_rows.h"
+
+namespace dfs {
+
+namespace {
+
+struct ChangedObject {
+  ObjectId id = 0;
+  std::optional<ObjectRow> before = {};  // nothing: it did not live
+  std::optional<ObjectRow> now = {};
+};
+
+bool has_blocks(std::string_view key) {
+  return read_u64(key, 1) < kSmallObjectBit;
+}
+
+Result<std::vector<ChangedObject>> changed_objects(const PendingRows& rows) {
+  std::vector<ChangedObject> changes;
+  Result<void> decoded;
+  const auto live = [&](const std::optional<std::string>& value) -> std::optional<ObjectRow> {
+    if (!value) return std::nullopt;
+    Result<ObjectRow> row = decode<ObjectRow>(*value);
+    if (!row) decoded = row.error();
+    if (!row || row->state != ObjectState::live) return std::nullopt;
+    return std::move(*row);
+  };
+  rows.visit_changes(keys::kObject, [&](auto& key, auto& before, auto& now) {
+    if (has_blocks(key)) changes.push_back({read_u64(key, 1), live(before), live(now)});
+  });
+  DFS_CHECK(decoded);
+  return changes;
+}
+
+}  // namespace
+
+void VaultLedger::count(const SavedRow& row, int sign) {
+  if (row.is_whole()) vault_.whole.add(row.size, sign);
+  if (row.queued != 0) vault_.queued.add(row.send_until() - row.sent, sign);
+}
+
+void VaultLedger::count(const ObjectRow& object, int sign) {
+  if (object.absence == Absence::in_vault) vault_.away.add(object.size, sign);
+  if (object.absence == Absence::lost) vault_.lost.add(object.size, sign);
+}
+
+Result<void> VaultLedger::store(ObjectId id, const std::optional<SavedRow>& row) {
+  DFS_VALUE(const auto before, find(id));
+  const LogIndex was_queued = before ? before->queued : 0;
+  const LogIndex queued = row ? row->queued : 0;
+  if (was_queued != queued && was_queued != 0) rows_.erase(keys::queued_for_vault(was_queued, id));
+  if (was_queued != queued && queued != 0) rows_.put(keys::queued_for_vault(queued, id), MarkRow());
+  if (before) count(*before, -1);
+  if (row) count(*row, 1);
+  row ? rows_.put(keys::saved(id), *row) : rows_.erase(keys::saved(id));
+  return {};
+}
+
+Result<const LeftOutRow*> VaultLedger::left_out() {
+  if (!left_out_) {
+    DFS_VALUE(auto row, rows_.get<LeftOutRow>(keys::kVaultLeftOut));
+    left_out_ = row ? std::move(*row) : LeftOutRow();
+  }
+  return &*left_out_;
+}
+
+Result<bool> VaultLedger::is_left_out(const ObjectRow& object) {
+  DFS_VALUE(const LeftOutRow* const row, left_out());
+  if (row->pools.empty() || object.groups.empty()) return false;
+  DFS_VALUE(const PoolId pool, meant_pool(rows_, object.groups.front()));
+  return std::ranges::count(row->pools, pool) > 0;
+}
+
+Result<bool> VaultLedger::has_snapshot_since(LogIndex index) {
+  bool any = false;
+  DFS_CHECK(rows_.scan(keys::snapshot(index), after_prefix(std::string(1, keys::kSnapshot)),
+                       [&](auto, auto) {
+                         any = true;
+                         return false;
+                       }));
+  return any;
+}
+
+// No row tells which snapshot has an object. So each one counts that was made while it had a use.
+Result<void> VaultLedger::judge(ObjectId id, const ObjectRow& object, bool is_old) {
+  DFS_VALUE(const auto found, find(id));
+  SavedRow row = found.value_or(SavedRow{object.size});
+  if (row.is_whole() || object.absence != Absence::none) return {};
+  DFS_VALUE(const bool is_out, is_left_out(object));
+  DFS_VALUE(const auto pack, rows_.get<PackRow>(keys::pack(id)));
+  const bool is_used = object.uses > 0 || pack || vault_.history;
+  if (!row.kept && (is_old || (!is_used && row.queued != 0))) {
+    DFS_VALUE(row.kept, has_snapshot_since(is_old ? 0 : row.queued));
+  }
+  if (!is_out && (is_used || row.kept)) {
+    row.unwanted = 0;
+    if (row.queued == 0) row.queued = rows_.index();
+  } else if (row.queued == 0 || row.unwanted != 0) {
+    return {};
+  } else {
+    row.unwanted = rows_.index();
+  }
+  return store(id, row);
+}
+
+Result<void> VaultLedger::follow(ObjectId id, const ObjectRow* before, const ObjectRow* now) {
+  if (before != nullptr) count(*before, -1);
+  if (now != nullptr) count(*now, 1);
+  if (vault_.role != VaultRole::writer) return {};
+  if (now == nullptr) {
+    DFS_VALUE(auto row, before != nullptr ? find(id) : std::optional<SavedRow>());
+    if (!row) return {};
+    row->died = rows_.index();
+    if (row->unwanted == 0) row->unwanted = row->died;
+    return store(id, row);
+  }
+  if (before == nullptr) return judge(id, *now, false);
+  if (before->groups != now->groups) {
+    DFS_VALUE(const bool was_out, is_left_out(*before));
+    return judge(id, *now, was_out);
+  }
+  return (before->uses == 0) == (now->uses == 0) ? Result<void>() : judge(id, *now, false);
+}
+
+Result<void> follow_for_vault(PendingRows& rows) {
+  bool has_objects = false;
+  bool has_new_snapshot = false;
+  rows.visit_changes(keys::kObject, [&](auto& key, auto&, auto&) {
+    has_objects = has_objects || has_blocks(key);
+  });
+  rows.visit_changes(keys::kSnapshot, [&](auto&, auto& before, auto&) {
+    has_new_snapshot = has_new_snapshot || !before;
+  });
+  if (!has_objects && !has_new_snapshot) return {};
+  DFS_VALUE(auto vault, vault_of(rows));
+  if (!vault) return {};
+  const std::string unchanged = encode_row(*vault);
+  VaultLedger ledger(rows, *vault);
+  DFS_VALUE(const std::vector<ChangedObject> changes, changed_objects(rows));
+  for (const ChangedObject& each : changes) {
+    DFS_CHECK(ledger.follow(each.id, each.before ? &*each.before : nullptr,
+                            each.now ? &*each.now : nullptr));
+  }
+  // The snapshot may have objects whose use a late index has not passed on.
+  if (has_new_snapshot) {
+    DFS_VALUE(const auto totals, rows.get<TotalsRow>(keys::kTotals));
+    if (totals && totals->has_late_indexes) vault->walk_from = 1;
+  }
+  if (encode_row(*vault) != unchanged) rows.put(keys::kVault, *vault);
+  return {};
+}
+
+}  // namespace dfs

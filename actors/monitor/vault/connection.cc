@@ -1,0 +1,135 @@
+#include "actors/monitor/vault/connection.h"
+
+#include "actors/monitor/jobs/proposal.h"
+#include "actors/monitor/vault/commands.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr std::string_view kVaultKeyPurpose = "zdfs key for the bucket 1";
+constexpr Duration kVaultRateWindow = std::chrono::seconds(5);
+
+}  // namespace
+
+Blob wrap_vault_key(const VaultKey& key, std::string_view secret, const RandomBytes& random) {
+  return {wrap(key_of_keys(secret), kVaultKeyPurpose, encode(key), random)};
+}
+
+Result<std::shared_ptr<vault::Store>> VaultConnection::open_store(const VaultSettingsRow& settings,
+                                                                  const VaultKey& key,
+                                                                  bool writes) {
+  const vault::Settings& own = head_.settings.vault;
+  if (!own.open || own.secret.empty()) {
+    return Error{Code::unsupported,
+                 "a vault needs a secure cluster with the file sealing.key on each head; the page "
+                 "Security of the manual says how to get one"};
+  }
+  auto store = std::make_shared<vault::Store>(own.open(settings.place, key), settings.place.address,
+                                              settings.cluster, own.secret, writes);
+  std::erase_if(opened_, [](const auto& each) { return each.expired(); });
+  opened_.push_back(store);
+  return store;
+}
+
+Result<OpenVault> VaultConnection::open() {
+  Rows rows(head_.table);
+  DFS_VALUE(const VaultRow row, require_vault(rows));
+  DFS_VALUE(auto settings, rows.require<VaultSettingsRow>(keys::kVaultSettings));
+  if (const std::pair wanted(settings.key.bytes, row.role); !store_ || store_for_ != wanted) {
+    const Result<std::string> bare =
+        unwrap(key_of_keys(head_.settings.vault.secret), kVaultKeyPurpose, settings.key.bytes);
+    if (!bare) {
+      return Error{Code::denied,
+                   "the vault was made with another sealing.key; run dfsctl vault remove, and add "
+                   "a vault with a new prefix"};
+    }
+    DFS_VALUE(const VaultKey key, decode<VaultKey>(*bare));
+    DFS_VALUE(store_, open_store(settings, key, row.role == VaultRole::writer));
+    store_for_ = wanted;
+  }
+  return OpenVault{row, std::move(settings), store_, &courier_};
+}
+
+void VaultConnection::cancel() {
+  for (const auto& each : std::exchange(opened_, {})) {
+    if (const auto store = each.lock()) store->cancel();
+  }
+  store_.reset();
+}
+
+bool VaultConnection::has_claim(const VaultRow& row) const {
+  return row.claimed != 0 && row.incarnation == head_.cluster.incarnation();
+}
+
+Task<Result<void>> VaultConnection::give_way(uint64_t token, Error why) {
+  if (why.code != Code::fenced) co_return why;
+  const NoteWriter replaced{token, 0, true};
+  DFS_AWAIT_OK(apply_command(head_, replaced));
+  head_.bus.log(Level::error, "this cluster stops writing its vault", {{"why", why.text}});
+  co_return why;
+}
+
+Task<Result<void>> VaultConnection::claim(OpenVault open) {
+  const vault::Claim own{head_.cluster.incarnation(), open.settings.token};
+  const auto take = [own, known = open.row.writer](vault::Store& store) {
+    return store.take_over(own, known);
+  };
+  const Result<uint64_t> writer = DFS_AWAIT(open.call(take));
+  if (!writer) co_return DFS_AWAIT(give_way(own.token, writer.error()));
+  const NoteWriter claimed{own.token, *writer};
+  co_return DFS_AWAIT(apply_command(head_, claimed));
+}
+
+Task<Result<void>> VaultConnection::confirm_claim(OpenVault open, bool thorough) {
+  const vault::Claim own{open.row.incarnation, open.settings.token};
+  const auto confirm = [own, writer = open.row.writer](vault::Store& store) {
+    return store.confirm(writer, own);
+  };
+  const Result<bool> is_there = DFS_AWAIT(open.call(confirm));
+  if (!is_there) co_return DFS_AWAIT(give_way(own.token, is_there.error()));
+  if (!*is_there) {
+    const NoteWriter gone{own.token};
+    DFS_AWAIT_OK(apply_command(head_, gone));
+    co_return Error{Code::unavailable, "the bucket has lost the key " +
+                                           vault::claim_name(open.row.writer) +
+                                           "; the cluster sends again what is missing"};
+  }
+  if (!thorough) co_return Result<void>();
+  const Result<void> is_newest = DFS_AWAIT(check_no_later_point(&open));
+  if (!is_newest) co_return DFS_AWAIT(give_way(own.token, is_newest.error()));
+  co_return Result<void>();
+}
+
+// A copy of a server has the claim of its original, and would give the same numbers to other bytes.
+Task<Result<void>> VaultConnection::check_no_later_point(const OpenVault* open) {
+  const std::string after = vault::point_name({open->row.writer, head_.replica.applied() + 1, 0});
+  const auto list = [after](vault::Store& store) { return store.list(vault::kPoints, after); };
+  DFS_AWAIT_VALUE(const vault::NamePage page, open->call(list));
+  for (const std::string& name : page.names) {
+    const std::optional<VaultPoint> point = vault::parse_point_name(name);
+    if (!point || point->writer != open->row.writer) continue;
+    if (point->index <= head_.replica.applied()) continue;
+    co_return Error{Code::fenced, "the vault has a later state of this cluster than its heads"};
+  }
+  co_return Result<void>();
+}
+
+void VaultConnection::count(uint64_t bytes) {
+  const Duration since = head_.bus.now() - counted_since_;
+  if (since >= kVaultRateWindow) {
+    rate_ = counted_ / static_cast<uint64_t>(since / std::chrono::seconds(1));
+    counted_ = 0;
+    counted_since_ = head_.bus.now();
+  }
+  counted_ += bytes;
+}
+
+uint64_t VaultConnection::bytes_per_second() const {
+  const Duration since = head_.bus.now() - counted_since_;
+  if (since < kVaultRateWindow && rate_ != 0) return rate_;
+  if (since > 12 * kVaultRateWindow) return 0;
+  return counted_ / std::max<uint64_t>(static_cast<uint64_t>(since / std::chrono::seconds(1)), 1);
+}
+
+}  // namespace dfs

@@ -1,0 +1,71 @@
+// The leader's way to the bucket of its vault.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "actors/monitor/leader/leadership.h"
+#include "actors/monitor/rows/vault_rows.h"
+#include "actors/vault/courier.h"
+
+namespace dfs {
+
+// The vault as one step sees it. The step keeps this bucket, also if the cluster gets another one.
+struct OpenVault {
+  // As Courier::call().
+  template <class Work>
+  auto call(Work work) const {
+    return courier->call(store, std::move(work));
+  }
+
+  VaultRow row;
+  VaultSettingsRow settings;
+  std::shared_ptr<vault::Store> store;
+  vault::Courier* courier = nullptr;
+};
+
+// The key for the bucket, as VaultSettingsRow has it.
+Blob wrap_vault_key(const VaultKey& key, std::string_view secret, const RandomBytes& random);
+
+class VaultConnection {
+ public:
+  explicit VaultConnection(const Leadership& head) : head_(head), courier_(head.bus) {}
+  ~VaultConnection() { cancel(); }
+  VaultConnection(const VaultConnection&) = delete;
+  VaultConnection& operator=(const VaultConnection&) = delete;
+
+  // `not_found` if the cluster has no vault.
+  Result<OpenVault> open();
+  // `unsupported` if this head can have no vault.
+  Result<std::shared_ptr<vault::Store>> open_store(const VaultSettingsRow& settings,
+                                                   const VaultKey& key, bool writes);
+  void cancel();  // ends the requests of all stores so far
+  vault::Courier& courier() { return courier_; }
+  const std::string& trouble() const { return courier_.trouble(); }
+
+  // Whether the cluster has a claim for its present incarnation.
+  bool has_claim(const VaultRow& row) const;
+  // Makes that claim.
+  Task<Result<void>> claim(OpenVault open);
+  // Asks the bucket whether this cluster still writes the vault, and notes in the log if it does
+  // not. `thorough`: also whether the heads run on an old copy of their data.
+  Task<Result<void>> confirm_claim(OpenVault open, bool thorough);
+
+  void count(uint64_t bytes);  // that have moved
+  uint64_t bytes_per_second() const;
+
+ private:
+  Task<Result<void>> check_no_later_point(const OpenVault* open);
+  Task<Result<void>> give_way(uint64_t token, Error why);
+
+  const Leadership& head_;
+  vault::Courier courier_;
+  std::vector<std::weak_ptr<vault::Store>> opened_;
+  std::shared_ptr<vault::Store> store_;
+  std::pair<std::string, VaultRole> store_for_;  // the wrapped key changes with each AddVault
+  Instant counted_since_ = {};
+  uint64_t counted_ = 0;
+  uint64_t rate_ = 0;  // of the time before
+};
+
+}  // namespace dfs

@@ -1,0 +1,206 @@
+#include "actors/monitor/vault/fetcher.h"
+
+#include "actors/monitor/cluster/pool_room.h"
+#include "actors/monitor/jobs/proposal.h"
+#include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/vault/chunk_window.h"
+#include "actors/monitor/vault/shapes.h"
+
+namespace dfs {
+
+namespace {
+
+// Each of the two kinds of fetches takes two large objects at once. Readers have room for more
+// small ones beside those.
+constexpr size_t kFetchesAtOnce = 8;
+constexpr uint64_t kBackgroundBytes = 2 * ChunkWindow::memory_for(UINT64_MAX);
+constexpr uint64_t kAwaitedBytes = kBackgroundBytes + vault::kChunkBytes;
+constexpr size_t kFetchPageRows = 1024;
+constexpr size_t kFetchFailuresMax = 1024;
+constexpr Duration kFetchAgain = std::chrono::seconds(2);
+constexpr Duration kFetcherIdle = std::chrono::hours(1);  // entries of the log wake it
+constexpr Backoff kFetcherRetry(std::chrono::milliseconds(500), std::chrono::seconds(10));
+
+}  // namespace
+
+Fetcher::Fetcher(const VaultWorld& world, VaultConnection& connection)
+    : LeaderJob(job::kFetch),
+      world_(world),
+      head_(world.head),
+      connection_(connection),
+      background_(head_.bus, kFetchesAtOnce, kBackgroundBytes),
+      awaited_(head_.bus, kFetchesAtOnce, kAwaitedBytes) {}
+
+void Fetcher::stop() {
+  background_.clear();
+  awaited_.clear();
+}
+
+// A rehearsal fetches only what is read.
+ObjectCount Fetcher::work_left() const {
+  Rows rows(head_.table);
+  const Result<VaultRow> vault = require_vault(rows);
+  return vault && vault->role != VaultRole::rehearsal ? vault->away : ObjectCount();
+}
+
+JobPace Fetcher::pace() const {
+  return {.rest = work_left().objects > 0 ? kFetchAgain : kFetcherIdle,
+          .retry = kFetcherRetry,
+          .lanes_at_once = 2};
+}
+
+JobState Fetcher::state() const {
+  const ObjectCount left = work_left();
+  return {left.objects > 0, left.objects > 0 ? "content from the vault" : "", left.bytes};
+}
+
+Task<Result<JobStep>> Fetcher::step(JobLane lane, JobGate& gate) {
+  if (lane == kShapes) co_return DFS_AWAIT(regain_shapes());
+  if (work_left().objects > 0 && !head_.cluster.map().nodes.empty()) {
+    co_return DFS_AWAIT(fetch_page(&gate));
+  }
+  next_ = 0;
+  trouble_.clear();
+  co_return JobStep();
+}
+
+Task<Result<JobStep>> Fetcher::regain_shapes() {
+  Rows rows(head_.table);
+  DFS_CO_VALUE(const ShapesRow shapes, shapes_of(rows));
+  JobStep done;
+  for (const WantedShape& wanted : shapes.wanted) {
+    if (!can_regain(head_.cluster, wanted)) continue;
+    const RegainShape command{wanted.name};
+    const Result<void> regained = DFS_AWAIT(apply_command(head_, command));
+    if (!regained) done.outcome = regained;
+  }
+  co_return done;
+}
+
+std::optional<ObjectRow> Fetcher::in_vault(ObjectId id) const {
+  auto row = Rows(head_.table).get<ObjectRow>(keys::object(id));
+  if (!row || !*row || (*row)->state != ObjectState::live) return std::nullopt;
+  return (*row)->absence == Absence::in_vault ? std::move(*row) : std::nullopt;
+}
+
+Result<std::vector<ObjectId>> Fetcher::next_page() {
+  std::vector<ObjectId> page;
+  DFS_CHECK(
+      head_.table.scan(keys::object(next_), keys::object(kSmallObjectBit), [&](auto key, auto) {
+        page.push_back(read_u64(key, 1));
+        return page.size() < kFetchPageRows;
+      }));
+  return page;
+}
+
+// After a failure it goes on behind that object, so one object never stops the others.
+Task<Result<JobStep>> Fetcher::fetch_page(JobGate* gate) {
+  DFS_CO_VALUE(const std::vector<ObjectId> page, next_page());
+  for (const ObjectId id : page) {
+    std::optional<ObjectRow> row = in_vault(id);
+    const uint64_t memory = row ? ChunkWindow::memory_for(row->size) : 0;
+    if (row) DFS_AWAIT(background_.await_room(memory));
+    if (background_.has_failed()) break;
+    next_ = id + 1;
+    if (row) row = in_vault(id);
+    if (row && !under_way_.contains(id)) background_.start(fetch(id, *row, gate), memory);
+  }
+  Result<void> outcome = background_.take_outcome();
+  if (page.empty()) {
+    next_ = 0;
+    const Result<void> rest = DFS_AWAIT(background_.join());
+    if (outcome) outcome = rest;
+  }
+  trouble_ = outcome ? "" : outcome.error().text;
+  co_return JobStep{.more = outcome && !page.empty(), .outcome = outcome};
+}
+
+Result<void> Fetcher::want(const std::vector<ObjectId>& objects) {
+  (void)awaited_.take_outcome();  // `failures_` has it too
+  std::string trouble = connection_.trouble();
+  for (const ObjectId id : objects) {
+    if (const auto failed = failures_.find(id); failed != failures_.end()) {
+      trouble = failed->second.text;
+      if (head_.bus.now() < failed->second.again) continue;
+    }
+    if (const auto known = under_way_.find(id); known != under_way_.end()) {
+      known->second = true;
+    } else if (const std::optional<ObjectRow> row = in_vault(id)) {
+      const uint64_t memory = ChunkWindow::memory_for(row->size);
+      if (awaited_.has_room(memory)) awaited_.start(fetch(id, *row, nullptr), memory);
+    }
+  }
+  if (trouble.empty()) return {};
+  return Error{Code::io_error, trouble};
+}
+
+// Without a gate, a reader waits for the object.
+Task<Result<void>> Fetcher::fetch(ObjectId id, ObjectRow row, JobGate* gate) {
+  under_way_[id] = gate == nullptr;
+  const Result<void> brought = DFS_AWAIT(bring(id, std::move(row), gate));
+  under_way_.erase(id);
+  failures_.erase(id);
+  if (brought || !in_vault(id)) co_return Result<void>();
+  if (failures_.size() == kFetchFailuresMax) failures_.erase(failures_.begin());
+  failures_[id] = {brought.error().text, head_.bus.now() + kFetchAgain};
+  co_return brought;
+}
+
+Task<void> Fetcher::pass_gate(ObjectId id, JobGate* gate, uint64_t bytes) {
+  if (gate == nullptr) co_return;
+  const std::function<bool()> is_awaited = [this, id] { return under_way_.at(id); };
+  (void)DFS_AWAIT(gate->pass(bytes, is_awaited));
+}
+
+Result<ObjectLabel> Fetcher::label_for(ObjectId id, const ObjectRow& row,
+                                       const std::string& stored) const {
+  DFS_VALUE(ObjectLabel label, decode<ObjectLabel>(stored));
+  label.hint.size = row.size;
+  label.hint.block_bytes = row.block_bytes;
+  if (label.hint.written_ms == 0) label.hint.written_ms = row.created_ms;
+  DFS_VALUE(const auto pack, Rows(head_.table).get<PackRow>(keys::pack(id)));
+  if (!pack) return label;
+  const std::string transit_key = head_.settings.transit_key();
+  label.hint.sealed_path =
+      pack->is_encrypted() || transit_key.empty()
+          ? pack->key
+          : into_transit(transit_key, id, pack->key, head_.settings.random_bytes);
+  return label;
+}
+
+Task<Result<void>> Fetcher::bring(ObjectId id, ObjectRow row, JobGate* gate) {
+  Rows rows(head_.table);
+  DFS_CO_VALUE(const PoolId pool_id, meant_pool(rows, row.groups.front()));
+  const PoolView pool = head_.cluster.pool(pool_id);
+  const Result<void> fits =
+      PoolRoom(head_.cluster, head_.members, pool, false).check_fits(row.size);
+  if (fits.code() == Code::no_space) co_return fits;
+
+  ChunkWindow window(head_.bus, connection_, id, row.size,
+                     std::bind_front(&Fetcher::pass_gate, this, id, gate));
+  Result<vault::Chunk> first = DFS_AWAIT(window.chunk(0));
+  if (window.damage()) co_return DFS_AWAIT(give_up(id, *window.damage()));
+  DFS_CO_CHECK(first);
+  ObjectArrival order{id, {}, pool.name, world_.grants.make(id, BlockRight::write, superuser())};
+  DFS_CO_VALUE(order.label, label_for(id, row, first->label));
+  first->bytes = {};  // the window decides how long they stay
+  order.read = std::bind_front(&ChunkWindow::read, &window);
+  bool has_other_bytes = false;
+  order.commit = [this, &row, &has_other_bytes](CommitFile copy) {
+    has_other_bytes = copy.crc32c != row.crc32c;
+    StoredObject stored{std::move(copy.layout), std::move(copy.writes), copy.copies};
+    return apply_command(head_, FinishFetch{std::move(stored), copy.size, copy.crc32c});
+  };
+  const Result<void> stored = DFS_AWAIT(world_.nodes.store(std::move(order)));
+  if (stored || (!window.damage() && !has_other_bytes)) co_return stored;
+  co_return DFS_AWAIT(give_up(id, window.damage().value_or(stored.error())));
+}
+
+Task<Result<void>> Fetcher::give_up(ObjectId id, Error why) {
+  head_.bus.log(Level::error, "the vault lacks an object", {{"object", id}, {"why", why.text}});
+  NoteLost command;
+  command.lost.push_back(id);
+  co_return DFS_AWAIT(apply_command(head_, command));
+}
+
+}  // namespace dfs

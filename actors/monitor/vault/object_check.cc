@@ -1,0 +1,154 @@
+#include "actors/monitor/vault/object_check.h"
+
+#include <algorithm>
+
+#include "actors/monitor/jobs/proposal.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr size_t kCheckedAtOnce = 512;
+constexpr uint64_t kSampledObjects = 16;
+// A list may lack a key that is so young. The check asks for such a key before it calls it missing.
+constexpr int64_t kListMayLagMs = 3'600'000;
+
+bool is_promised(const SavedRow& row, uint64_t chunk) {
+  const uint64_t offset = chunk * vault::kChunkBytes;
+  return offset < row.sent || offset >= row.send_until();
+}
+
+}  // namespace
+
+Task<Result<void>> ObjectCheck::run() {
+  DFS_AWAIT_OK(next_key());
+  for (ObjectId from = 0, count = 1;; ++count) {
+    DFS_CO_VALUE(const ObjectId with_row, next_row(from));
+    const ObjectId id = std::min(key_.object, with_row);
+    if (id == kEnd) break;
+    Chunks listed;
+    while (key_.object == id) {
+      listed.push_back(key_.chunk);
+      DFS_AWAIT_OK(next_key());
+    }
+    DFS_AWAIT_OK(judge(id, std::move(listed)));
+    if (count % kCheckedAtOnce == 0) DFS_AWAIT_OK(settle());
+    from = id + 1;
+  }
+  co_return DFS_AWAIT(settle());
+}
+
+Task<Result<void>> ObjectCheck::next_key() {
+  while (true) {
+    DFS_AWAIT_VALUE(const auto name, names_.next());
+    const auto key = name ? vault::parse_chunk_name(*name) : vault::ChunkName{kEnd};
+    if (!key) continue;
+    inspection_.found.listed += name ? 1 : 0;
+    key_ = *key;
+    co_return Result<void>();
+  }
+}
+
+Result<ObjectId> ObjectCheck::next_row(ObjectId from) {
+  while (!rows_.empty() && rows_.front() < from) rows_.pop_front();
+  if (!rows_.empty()) return rows_.front();
+  DFS_CHECK(head_.table.scan(keys::saved(from), after_prefix(keys::kSaved), [&](auto key, auto) {
+    rows_.push_back(read_u64(key, keys::kSaved.size()));
+    return rows_.size() < kCheckedAtOnce;
+  }));
+  if (rows_.size() < kCheckedAtOnce) rows_.push_back(kEnd);
+  return rows_.front();
+}
+
+Result<std::optional<ObjectRow>> ObjectCheck::live_object(ObjectId id) {
+  DFS_VALUE(auto row, Rows(head_.table).get<ObjectRow>(keys::object(id)));
+  if (row && row->state != ObjectState::live) row.reset();
+  return row;
+}
+
+Task<Result<void>> ObjectCheck::judge(ObjectId id, Chunks listed) {
+  DFS_CO_VALUE(const auto row, Rows(head_.table).get<SavedRow>(keys::saved(id)));
+  const bool is_over = row && row->died != 0 && row->died <= floor_ && row->queued == 0;
+  if (!row || is_over) {
+    if (is_over) checked_.forget.push_back(id);
+    if (floor_ != 0 && !listed.empty()) needless_[id] = std::move(listed);
+    co_return Result<void>();
+  }
+  const VaultRow& vault = inspection_.open.row;
+  const bool is_sample = head_.bus.random() % (vault.whole.objects + 1) < kSampledObjects;
+  const bool has_all =
+      listed.size() == vault::chunks_of(row->size) && listed.back() + 1 == listed.size();
+  if (has_all && !is_sample && !reads_all_ && vault.lost.objects == 0) co_return Result<void>();
+  DFS_AWAIT(reads_.await_room());
+  reads_.start(examine(id, *row, std::move(listed), is_sample));
+  co_return reads_.take_outcome();
+}
+
+Task<Result<void>> ObjectCheck::examine(ObjectId id, SavedRow row, Chunks listed, bool is_sample) {
+  DFS_CO_VALUE(const auto object, live_object(id));
+  // An earlier writer may have pruned what died in its time.
+  if (!object && row.died <= inspection_.open.row.claimed) co_return Result<void>();
+  const bool is_lost = object && object->absence == Absence::lost;
+  const uint64_t chunks = vault::chunks_of(row.size);
+  const uint64_t sample = is_sample ? head_.bus.random() % chunks : chunks;
+  const bool is_young = !row.is_whole() || row.sent_ms > began_ms_ - kListMayLagMs;
+  BadRange bad{id};
+  uint64_t bad_keys = 0;
+  for (uint64_t chunk = 0; chunk < chunks; ++chunk) {
+    const bool is_listed = std::ranges::binary_search(listed, chunk);
+    const bool is_read = reads_all_ || chunk == sample || (is_lost && bad_keys == 0);
+    if (!is_promised(row, chunk) || (is_listed && !is_read)) continue;
+    const std::string name = vault::chunk_name({id, chunk});
+    if (is_listed || is_young || bad_keys == 0) {
+      DFS_AWAIT_VALUE(const auto bytes, inspection_.read(name));
+      if (bytes) continue;
+    } else {
+      inspection_.note_bad({Code::not_found, "the key " + name + " is missing"});
+    }
+    if (bad_keys++ == 0) bad.from = chunk * vault::kChunkBytes;
+    bad.until = std::min(row.size, (chunk + 1) * vault::kChunkBytes);
+  }
+  if (bad_keys == 0) {
+    if (is_lost && row.is_whole()) lost_.found.push_back(id);
+  } else if (object && object->absence == Absence::none && inspection_.writes()) {
+    checked_.resend.push_back(bad);
+  } else {
+    inspection_.found.beyond_repair += bad_keys;
+    if (object && object->absence == Absence::in_vault) lost_.lost.push_back(id);
+  }
+  co_return Result<void>();
+}
+
+Task<Result<void>> ObjectCheck::settle() {
+  DFS_AWAIT_OK(reads_.join());
+  DFS_AWAIT(sleep(head_.bus, Duration::zero()));  // the requests of clients come in between
+  if (!checked_.resend.empty() || !checked_.forget.empty()) {
+    checked_.token = inspection_.open.settings.token;
+    DFS_AWAIT_OK(apply_command(head_, std::exchange(checked_, {})));
+  }
+  if (!lost_.lost.empty() || !lost_.found.empty()) {
+    DFS_AWAIT_OK(apply_command(head_, std::exchange(lost_, {})));
+  }
+  co_return DFS_AWAIT(remove_needless());
+}
+
+// An object that lives may be sent at any moment, and a late DELETE would hit the new key. So only
+// the keys of dead objects go. Nothing brings those back.
+Task<Result<void>> ObjectCheck::remove_needless() {
+  const std::map<ObjectId, Chunks> candidates = std::exchange(needless_, {});
+  if (candidates.empty() || !inspection_.deletes()) co_return Result<void>();
+  DFS_AWAIT_OK(inspection_.confirm_lead());
+  Rows rows(head_.table);
+  DFS_CO_VALUE(const auto settings, rows.get<VaultSettingsRow>(keys::kVaultSettings));
+  if (!settings || settings->token != inspection_.open.settings.token) co_return no_vault();
+  std::vector<std::string> names;
+  for (const auto& [id, chunks] : candidates) {
+    DFS_CO_VALUE(const auto row, rows.get<SavedRow>(keys::saved(id)));
+    DFS_CO_VALUE(const auto object, live_object(id));
+    if (row || object) continue;
+    for (const uint64_t chunk : chunks) names.push_back(vault::chunk_name({id, chunk}));
+  }
+  co_return DFS_AWAIT(inspection_.remove(std::move(names)));
+}
+
+}  // namespace dfs

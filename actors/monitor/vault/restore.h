@@ -1,0 +1,30 @@
+// Makes an empty directory that of the only head of a cluster, from a point in its vault
+// (../vault.md). The head does not run yet, so this blocks.
+#pragma once
+
+#include <string>
+
+#include "actors/archive/checker.h"
+#include "actors/vault/points.h"
+
+namespace dfs {
+
+struct VaultRestore {
+  VaultPlace place;
+  VaultKey key;
+  std::string cluster;
+  std::string secret;  // sealing.key
+  bool rehearses = false;
+  Member head;  // it gets the next free number
+  int64_t now_ms = 0;
+  RandomBytes random;
+  archive::Machinery machinery;
+};
+
+// `reader` has found the point in `store`. Unless it rehearses, the new cluster writes the vault
+// from now on. Durable on return. After a crash or an error, it can run again.
+Result<Identity> restore_from_vault(const VaultRestore& order, vault::Store& store,
+                                    vault::PointReader& reader, const vault::FoundPoint& found,
+                                    Disk& disk, Table& table);
+
+}  // namespace dfs

@@ -1,0 +1,169 @@
+#include "actors/monitor/vault/vault_jobs.h"
+
+#include "actors/monitor/cluster/pool_room.h"
+#include "actors/monitor/vault/shapes.h"
+#include "messages/clocks.h"
+
+namespace dfs {
+
+namespace {
+
+Error vault_jobs_wait() {
+  return {Code::busy, "the heads are being restored; the vault waits for that", {}, 1000};
+}
+
+std::string counted_text(uint64_t count, const std::string& noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+std::vector<std::string> ailments_of(const VaultStatus& vault) {
+  std::vector<std::string> reasons;
+  const std::string age = span_text(static_cast<int64_t>(vault.age_ms));
+  const std::string why = vault.trouble.empty() ? "" : " (" + vault.trouble + ")";
+  if (vault.role == kVaultReplaced) {
+    reasons.push_back("another cluster has taken the vault " + vault.address +
+                      " over, so this one has no backup; run dfsctl vault remove, and add a vault "
+                      "with another prefix");
+  } else if (vault.age_ms > vault.patience_ms) {
+    reasons.push_back((vault.point_index == 0 ? "the vault has no point after " + age
+                                              : "the vault is " + age + " behind") +
+                      why);
+  }
+  if (vault.unreadable_objects > 0) {
+    reasons.push_back("the newest point of the vault lacks " +
+                      counted_text(vault.unreadable_objects, "object") +
+                      " that no node gives; dfsctl fsck names the files");
+  }
+  if (vault.lost_objects > 0) {
+    reasons.push_back("the restore could not bring " + counted_text(vault.lost_objects, "object") +
+                      " back; dfsctl vault check names the files");
+  }
+  return reasons;
+}
+
+}  // namespace
+
+void VaultJobs::begin(JobRunner& runner) {
+  runner_ = &runner;
+  writer_.lag().begin();
+  runner.run(writer_);
+  runner.run(fetcher_);
+}
+
+void VaultJobs::stop() {
+  runner_ = nullptr;
+  writer_.lag().stop();
+  fetcher_.stop();
+  errands_.stop();
+  connection_.cancel();
+}
+
+void VaultJobs::applied(const Command& command) {
+  if (runner_ == nullptr) return;
+  switch (command.type) {
+    case Type::RemoveVault:
+      connection_.cancel();
+      [[fallthrough]];
+    case Type::KeepVault:
+      writer_.lag().begin();
+      runner_->wake(job::kVault, VaultWriter::kPoints);
+      runner_->wake(job::kVault, VaultWriter::kChecks);
+      [[fallthrough]];
+    case Type::NoteLost:
+      return runner_->wake(job::kFetch, Fetcher::kContent);
+    case Type::RegisterNode:
+      runner_->wake(job::kFetch, Fetcher::kContent);
+      [[fallthrough]];
+    case Type::SetClasses:
+    case Type::SetStanding:
+      return runner_->wake(job::kFetch, Fetcher::kShapes);
+    default:
+      break;
+  }
+}
+
+bool VaultJobs::is_rehearsal() const {
+  Rows rows(world_.head.table);
+  const Result<VaultRow> vault = require_vault(rows);
+  return vault && vault->role == VaultRole::rehearsal;
+}
+
+Result<void> VaultJobs::want(const std::vector<ObjectId>& objects) {
+  if (runner_ == nullptr) return vault_jobs_wait();
+  return fetcher_.want(objects);
+}
+
+Result<VaultCheck> VaultJobs::check(const CheckVault& request) {
+  if (runner_ == nullptr) return vault_jobs_wait();
+  Result<VaultCheck> found = writer_.checks().ask(request);
+  if (found && !found->done) runner_->wake(job::kVault, VaultWriter::kChecks);
+  return found;
+}
+
+Result<VaultStatus> VaultJobs::status_of(Rows& rows, const std::optional<VaultRow>& row) const {
+  VaultStatus status;
+  DFS_VALUE(const auto left_out, rows.get<LeftOutRow>(keys::kVaultLeftOut));
+  for (const PoolId pool : left_out ? left_out->pools : std::vector<PoolId>()) {
+    status.pools_left_out.push_back(world_.head.cluster.pool(pool).name);
+  }
+  if (!row) return status;
+  DFS_VALUE(const auto settings, rows.require<VaultSettingsRow>(keys::kVaultSettings));
+  const bool writes = row->role == VaultRole::writer;
+  status.role = writes                             ? kVaultWriter
+                : row->role == VaultRole::replaced ? kVaultReplaced
+                                                   : kVaultRehearsal;
+  status.address = settings.place.address;
+  status.endpoint = settings.place.endpoint;
+  status.keep_ms = settings.keep_ms;
+  status.every_ms = settings.every_ms;
+  status.patience_ms = settings.patience_ms;
+  status.history = row->history;
+  status.point_index = row->point.index;
+  status.point_ms = row->point.time_ms;
+  status.objects = row->whole.objects;
+  status.bytes = row->whole.bytes;
+  status.checked_ms = row->checked_ms == settings.begun_ms ? 0 : row->checked_ms;
+  status.away_objects = row->away.objects;
+  status.away_bytes = row->away.bytes;
+  status.lost_objects = row->lost.objects;
+  status.bytes_per_second = connection_.bytes_per_second();
+  status.trouble = fetcher_.trouble();
+  if (!writes) return status;
+  status.age_ms = writer_.lag().age_ms();
+  status.current = row->point.index >= row->revised && connection_.has_claim(*row) &&
+                   writer_.lag().has_seen_all_after(row->point.index);
+  status.backlog_objects = row->queued.objects;
+  status.backlog_bytes = row->queued.bytes;
+  status.unreadable_objects = row->unreadable;
+  if (status.trouble.empty()) status.trouble = writer_.trouble();
+  if (settings_of(world_.head.table, job::kVault).paused) {
+    status.trouble = "the job vault is paused";
+  }
+  return status;
+}
+
+Result<std::vector<std::string>> VaultJobs::add_to(Rows& rows, ClusterStatus& status) const {
+  DFS_VALUE(const auto row, vault_of(rows));
+  DFS_VALUE(status.vault, status_of(rows, row));
+  DFS_VALUE(const ShapesRow shapes, shapes_of(rows));
+  const bool is_drill = row && row->role == VaultRole::rehearsal;
+  if (is_drill) {
+    status.warnings.emplace_back("this cluster is a rehearsal; nothing saves what is written here");
+    return ailments_of(status.vault);
+  }
+  for (const WantedShape& wanted : shapes.wanted) {
+    status.warnings.push_back(shape_text(world_.head.cluster, wanted));
+  }
+  if (row && row->away.objects > 0) {
+    status.warnings.push_back(amount(row->away.bytes) +
+                              " are still on their way from the vault; see dfsctl vault status");
+  }
+  if (row && row->beyond_repair > 0) {
+    status.warnings.push_back("the last check of the vault has found " +
+                              counted_text(row->beyond_repair, "bad key") +
+                              " that the cluster cannot send again; see dfsctl vault check");
+  }
+  return ailments_of(status.vault);
+}
+
+}  // namespace dfs

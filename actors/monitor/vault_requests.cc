@@ -1,0 +1,157 @@
+#include "actors/monitor/vault_requests.h"
+
+#include "actors/accounts/machine/rows.h"
+#include "actors/monitor/content/absent_objects.h"
+#include "actors/monitor/vault/operations.h"
+#include "actors/vault/s3_wire.h"
+#include "messages/reasons.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr size_t kToldToLeaderMax = 16;  // at once
+
+Result<void> check_vault_times(const AddVault& request) {
+  for (const uint64_t ms : {request.keep_ms, request.every_ms, request.patience_ms}) {
+    if (ms == 0 || (ms >= kVaultTimeMsMin && ms <= kVaultTimeMsMax)) continue;
+    return {Code::invalid, "each time of a vault must be between 1 s and 100 years"};
+  }
+  return {};
+}
+
+// It writes nothing but the label, and that only into a vault that this cluster may take.
+Result<void> try_store(vault::Store& store, const vault::Claim& own, uint64_t known, bool writes) {
+  const Result<void> label = store.check_label();
+  if (!label && !vault::is_bad_key(label.code())) return label;
+  DFS_VALUE(const vault::LastClaim last, store.last_claim(known));
+  if (!writes) return {};
+  if (label.code() == Code::corrupt && !last.claim) {
+    return {Code::exists, store.address() + " has other data; give the vault a prefix of its own"};
+  }
+  DFS_CHECK(store.check_may_claim(last, own, known));
+  return store.put_label();
+}
+
+}  // namespace
+
+Result<KeepVault> VaultRequests::prepare(const AddVault& request) {
+  if (head_.replica.level() < kServersLevel) {
+    return Error{Code::unsupported, "a vault needs newer heads; upgrade all heads first"};
+  }
+  DFS_VALUE(const vault::S3Address address, vault::parse_place(request.place));
+  DFS_CHECK(vault::check_key(request.key));
+  DFS_CHECK(check_vault_times(request));
+  DFS_VALUE(const auto own_key, lock_rows_.get(lock::keys::access_key(request.key.access_key)));
+  if (own_key) {
+    return Error{Code::invalid,
+                 "this access key belongs to the cluster itself; a vault must be somewhere else"};
+  }
+  KeepVault command{{.place = request.place,
+                     .cluster = head_.cluster.map().cluster,
+                     .token = head_.bus.random(),
+                     .keep_ms = request.keep_ms,
+                     .every_ms = request.every_ms,
+                     .patience_ms = request.patience_ms},
+                    request.history};
+  command.settings.place.address = vault::address_text(address);
+  Rows rows(head_.table);
+  DFS_CHECK(check_same_vault(rows, command.settings.place));
+  DFS_VALUE(const auto former, rows.get<VaultSettingsRow>(keys::kVaultSettings));
+  if (former) command.settings.cluster = former->cluster;
+  if (!request.cluster.empty() && request.cluster != command.settings.cluster) {
+    return Error{Code::invalid, "this is the kit of cluster " + shown(request.cluster) +
+                                    ", not of " + command.settings.cluster};
+  }
+  return command;
+}
+
+// Returns the encoded command.
+Task<Result<std::string>> VaultRequests::try_bucket(AddVault request) {
+  DFS_CO_VALUE(KeepVault command, prepare(request));
+  Rows rows(head_.table);
+  DFS_CO_VALUE(const auto vault, vault_of(rows));
+  // A cluster that was replaced may still need a new key for the content that it fetches.
+  if (vault && vault->role == VaultRole::replaced && vault->away.objects == 0) {
+    co_return Error{Code::fenced,
+                    "another cluster has taken this vault over; run dfsctl vault remove, and add a "
+                    "vault with another prefix"};
+  }
+  const bool writes = !vault || vault->role == VaultRole::writer;
+  VaultConnection& connection = reign_->vault.connection();
+  DFS_CO_VALUE(const auto store, connection.open_store(command.settings, request.key, writes));
+  const vault::Claim own{head_.cluster.incarnation()};
+  const auto attempt = [own, writes, known = vault ? vault->writer : 0](vault::Store& tried) {
+    return try_store(tried, own, known, writes);
+  };
+  DFS_AWAIT_OK(connection.courier().call(store, attempt));
+  command.settings.key =
+      wrap_vault_key(request.key, head_.settings.vault.secret, head_.settings.random_bytes);
+  co_return encode(command);
+}
+
+void VaultRequests::on(const Envelope& envelope, const AddVault& request) {
+  const auto row = Rows(head_.table).get<VaultRow>(keys::kVault);
+  if (row && *row && (*row)->role == VaultRole::removed) {
+    return head_.service.refuse(
+        envelope, {Code::busy, "the cluster still forgets its former vault", {}, 100});
+  }
+  const Result<std::string> command =
+      reign_->vault.errands().result_for(envelope, [&] { return try_bucket(request); });
+  if (!command) return head_.service.refuse(envelope, command.error());
+  if (!request.dry_run) return head_.service.change_with(envelope, KeepVault::kType, *command);
+  const VaultSettingsRow tried = decode<KeepVault>(*command)->settings;
+  head_.service.answer_with(envelope, Result(VaultChanged{tried.place.address, tried.cluster}));
+}
+
+Task<Result<std::string>> VaultRequests::list_points(std::string after) {
+  DFS_CO_VALUE(const OpenVault open, reign_->vault.connection().open());
+  const auto list = [after](vault::Store& store) { return store.list(vault::kPoints, after); };
+  DFS_AWAIT_VALUE(const vault::NamePage page, open.call(list));
+  VaultPoints reply;
+  for (const std::string& name : page.names) {
+    if (reply.points.size() == kBatchMax) co_return encode(reply);
+    if (const auto point = vault::parse_point_name(name)) reply.points.push_back(*point);
+    reply.next = name;
+  }
+  if (!page.more) reply.next.clear();
+  co_return encode(reply);
+}
+
+void VaultRequests::on(const Envelope& envelope, const ListVaultPoints& request) {
+  const Result<std::string> page =
+      reign_->vault.errands().result_for(envelope, [&] { return list_points(request.after); });
+  if (!page) return head_.service.refuse(envelope, page.error());
+  head_.service.answer_with(envelope, decode<VaultPoints>(*page));
+}
+
+void VaultRequests::on(const Envelope& envelope, const CheckVault& request) {
+  head_.service.answer_with(envelope, reign_->vault.check(request));
+}
+
+void VaultRequests::on(const Envelope& envelope, const FetchObjects& request) {
+  (void)reign_->vault.want(request.objects);  // the reader hears of a failure from the leader
+  head_.service.answer_with(envelope, Result(VaultChanged()));
+}
+
+Error VaultRequests::await_content(Error error, bool waits) {
+  if (!waits) {
+    error.code = Code::conflict;
+    return error;
+  }
+  const FetchObjects request{objects_awaited_by(error)};
+  if (!head_.service.serving()) {
+    if (scope_.size() < kToldToLeaderMax && !head_.stopping) scope_.spawn(tell_leader(request));
+  } else if (const Result<void> comes = reign_->vault.want(request.objects)) {
+    error.cause["reason"] = reason::kFetching;
+  } else {
+    error.text = "the content is still in the vault, and does not come: " + comes.error().text;
+  }
+  return error;
+}
+
+Task<void> VaultRequests::tell_leader(FetchObjects request) {
+  (void)DFS_AWAIT(head_.calls.ask("monitor", request));
+}
+
+}  // namespace dfs

@@ -1,0 +1,10 @@
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
+
+dfs_library(dfs_vault
+  courier.cc
+  names.cc
+  points.cc
+  s3_wire.cc
+  sealing.cc
+  store.cc)
+target_link_libraries(dfs_vault PUBLIC dfs_archive PRIVATE PkgConfig::ZSTD)

@@ -1,0 +1,112 @@
+#include "actors/vault/points.h"
+
+#include <array>
+#include <ctime>
+#include <tuple>
+
+#include "actors/archive/base.h"
+#include "actors/replica/log/log_record.h"
+
+namespace dfs::vault {
+
+std::string moment_text(int64_t time_ms) {
+  const std::time_t seconds = time_ms / 1000;
+  std::tm parts{};
+  gmtime_r(&seconds, &parts);
+  std::array<char, 32> text{};
+  std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S", &parts);
+  return text.data() + ("." + std::to_string(1000 + time_ms % 1000).substr(1)) + "Z";
+}
+
+Result<void> PointReader::list() {
+  points_.clear();
+  for (NamePage page{{""}, true}; page.more;) {
+    DFS_VALUE(page, patiently([&] { return store_.list(kPoints, page.names.back()); }));
+    for (const std::string& name : page.names) {
+      if (const std::optional<VaultPoint> point = parse_point_name(name)) points_.push_back(*point);
+    }
+  }
+  return {};
+}
+
+Result<FoundPoint> PointReader::find(int64_t until_ms) {
+  const Result<void> label = patiently([&] { return store_.check_label(); });
+  if (!label && !is_bad_key(label.code())) return label.error();
+  DFS_CHECK(list());
+  if (points_.empty()) {
+    return Error{
+        Code::not_found,
+        label ? "the vault " + store_.address() +
+                    " has no point; its first copy had not ended, or the points were "
+                    "deleted. In a bucket with versions, remove the delete markers"
+              : "there is no vault at " + store_.address() + "; check the kit and the endpoint"};
+  }
+  for (auto name = points_.rbegin(); name != points_.rend(); ++name) {
+    if (name->time_ms > until_ms) continue;
+    Result<Point> point = patiently([&] { return store_.get_as<Point>(point_name(*name)); });
+    if (point) return FoundPoint{*name, std::move(*point)};
+    // The list may still show a point that was pruned.
+    if (point.code() == Code::not_found) continue;
+    return with_advice(point.error(), name->writer, name->index);
+  }
+  return Error{Code::not_found, "the vault " + store_.address() + " has no point as old as " +
+                                    moment_text(until_ms) + "; its oldest one is of " +
+                                    moment_text(points_.front().time_ms)};
+}
+
+Error PointReader::with_advice(Error error, uint64_t writer, LogIndex before) const {
+  if (!is_bad_key(error.code)) return error;
+  error.code = Code::corrupt;
+  for (auto name = points_.rbegin(); name != points_.rend(); ++name) {
+    if (std::tie(name->writer, name->index) >= std::tie(writer, before)) continue;
+    error.text += "; repair the bucket, or go back to an earlier point with --at " +
+                  moment_text(name->time_ms);
+    return error;
+  }
+  error.text += "; no earlier point does without it, so repair the bucket";
+  return error;
+}
+
+Result<void> PointReader::unpack_base(const Chain& chain, std::string_view secret, Disk& disk,
+                                      const std::string& directory) {
+  archive::Unsealer unsealer(key_of_archive(secret));
+  archive::BaseUnpacker unpacker(disk, directory);
+  for (uint32_t part = 0; part < chain.parts; ++part) {
+    const Result<Payload> bytes = patiently([&] { return store_.get(part_name(chain, part)); });
+    if (!bytes) return with_advice(bytes.error(), chain.writer, chain.base);
+    unsealer.add(bytes->view());
+    while (true) {
+      DFS_VALUE(const std::optional<archive::Record> record, unsealer.next());
+      if (!record) break;
+      if (record->head.kind == archive::RecordKind::end) return {};
+      DFS_CHECK(unpacker.add(*record));
+    }
+  }
+  return Error{Code::corrupt, "the base in the vault " + store_.address() + " has no end"};
+}
+
+Result<void> PointReader::load(const Point& point, std::string_view secret, Replay& replay,
+                               Disk& disk, const std::string& directory) {
+  const Chain& chain = point.chain;
+  if (Result<void> unpacked = unpack_base(chain, secret, disk, directory); !unpacked) {
+    (void)disk.remove_tree(directory);
+    return unpacked;
+  }
+  DFS_CHECK(replay.table().restore(disk, directory));
+  DFS_CHECK(replay.load());
+  for (const LogIndex end : chain.ends) {
+    const LogIndex first = replay.applied().index + 1;
+    const std::string name = piece_name(chain.writer, first, end);
+    const Result<Payload> bytes = patiently([&] { return store_.get(name); });
+    if (!bytes) return with_advice(bytes.error(), chain.writer, first);
+    DFS_VALUE(const LogEntries entries, decode_entries(bytes->view()));
+    DFS_CHECK(replay.apply(entries));
+  }
+  const AppliedRow& reached = replay.applied();
+  if (reached.index == point.at.index && reached.hash == point.at.hash) return {};
+  return Error{Code::conflict, "at log entry " + std::to_string(point.at.index) +
+                                   ", the table differs from that of the heads; restore with the "
+                                   "version of dfsd that wrote the vault, or a newer one"};
+}
+
+}  // namespace dfs::vault

@@ -1,0 +1,177 @@
+#include "actors/vault/store.h"
+
+#include <algorithm>
+
+#include "actors/table.h"
+#include "actors/vault/sealing.h"
+#include "messages/crypto/hashes.h"
+
+namespace dfs::vault {
+
+namespace {
+
+constexpr std::string_view kLabelBegins = "ZDFS vault 1\ncluster ";
+constexpr size_t kLabelLengthBytes = 4;
+
+Error only_reads() {
+  return {Code::denied, "this cluster only reads its vault"};
+}
+
+}  // namespace
+
+Store::Store(std::shared_ptr<RemoteBucket> bucket, std::string address, std::string cluster,
+             std::string_view secret, bool writes)
+    : bucket_(std::move(bucket)),
+      address_(std::move(address)),
+      cluster_(std::move(cluster)),
+      key_(key_of_vault(secret, cluster_)),
+      writes_(writes) {}
+
+Error Store::about(const std::string& name, Error error) const {
+  const std::string key = "the key " + name + " of the vault " + address_;
+  if (error.code == Code::not_found) {
+    error.text = key + " is missing";
+  } else if (error.code == Code::corrupt) {
+    error.text = key + " is damaged: " + error.text;
+  } else if (error.code == Code::unsupported) {
+    error.text = key + ": " + error.text;
+  } else {
+    error.text = "the vault " + address_ + ": " + error.text;
+  }
+  return error;
+}
+
+Result<void> Store::put(const std::string& name, const std::vector<std::string_view>& pieces) {
+  if (!writes_) return only_reads();
+  const Result<void> stored = bucket_->put(name, seal_value(key_, name, pieces));
+  return stored ? stored : about(name, stored.error());
+}
+
+Result<Payload> Store::get(const std::string& name) {
+  Result<std::string> sealed = bucket_->get(name);
+  if (!sealed) return about(name, sealed.error());
+  Result<Payload> value = open_value(key_, name, std::move(*sealed));
+  if (!value) return about(name, value.error());
+  return value;
+}
+
+Result<NamePage> Store::list(const std::string& prefix, const std::string& after) {
+  Result<NamePage> page = bucket_->list(prefix, after);
+  if (!page) return about(prefix, page.error());
+  return page;
+}
+
+Result<void> Store::remove(const std::string& name) {
+  if (!writes_) return only_reads();
+  const Result<void> removed = bucket_->remove(name);
+  return removed ? removed : about(name, removed.error());
+}
+
+Result<void> Store::put_chunk(const ChunkName& name, const std::string& label,
+                              const std::vector<Payload>& bytes) {
+  std::string length;
+  append_u32(length, static_cast<uint32_t>(label.size()));
+  std::vector<std::string_view> pieces = {length, label};
+  for (const Payload& each : bytes) pieces.push_back(each.view());
+  return put(chunk_name(name), pieces);
+}
+
+Result<Chunk> Store::get_chunk(const ChunkName& name) {
+  DFS_VALUE(const Payload value, get(chunk_name(name)));
+  const size_t size = value.size();
+  if (size < kLabelLengthBytes || read_u32(value.view(), 0) > size - kLabelLengthBytes) {
+    return about(chunk_name(name), {Code::corrupt, "it is no part of an object"});
+  }
+  const size_t length = read_u32(value.view(), 0);
+  const size_t begin = kLabelLengthBytes + length;
+  return Chunk{std::string(value.view().substr(kLabelLengthBytes, length)),
+               value.slice(begin, size - begin)};
+}
+
+std::string Store::label() const {
+  const std::string text = std::string(kLabelBegins) + cluster_ + "\n";
+  return text + "proof " + to_hex(hmac_sha256(key_, text)) + "\n";
+}
+
+Result<void> Store::check_label() {
+  const Result<std::string> text = bucket_->get(kLabelName);
+  if (!text) return about(kLabelName, text.error());
+  const std::string own = label();
+  if (*text == own) return {};
+  const std::string cluster =
+      text->substr(std::min(text->size(), kLabelBegins.size()), cluster_.size());
+  if (text->size() != own.size() || !text->starts_with(kLabelBegins) || !from_hex(cluster)) {
+    return about(kLabelName, {Code::corrupt, "it is no label of a vault"});
+  }
+  if (cluster != cluster_) {
+    return Error{Code::exists, address_ + " is the vault of cluster " + cluster + ", not of " +
+                                   cluster_ + "; each cluster needs a prefix of its own"};
+  }
+  return Error{Code::exists, "the vault " + address_ +
+                                 " was written with another sealing.key; a new sealing.key needs "
+                                 "a new prefix, and a new kit"};
+}
+
+Result<void> Store::put_label() {
+  if (!writes_) return only_reads();
+  const Result<void> stored = bucket_->put(kLabelName, label());
+  return stored ? stored : about(kLabelName, stored.error());
+}
+
+// The list may lack the newest claims, so it only tells where to begin.
+Result<LastClaim> Store::last_claim(uint64_t known) {
+  LastClaim last{known};
+  for (NamePage page{{""}, true}; page.more;) {
+    DFS_VALUE(page, list(kWriters, page.names.back()));
+    for (const std::string& name : page.names) {
+      last.writer = std::max(last.writer, parse_claim_name(name).value_or(0));
+    }
+  }
+  for (uint64_t writer = std::max<uint64_t>(last.writer, 1);; ++writer) {
+    const Result<Claim> claim = get_as<Claim>(claim_name(writer));
+    if (claim) {
+      last = {writer, *claim};
+    } else if (claim.code() == Code::corrupt) {
+      last = {writer, std::nullopt, claim.error()};
+    } else if (claim.code() != Code::not_found) {
+      return claim.error();
+    } else if (writer > last.writer) {
+      return last;
+    }
+  }
+}
+
+Error Store::taken_over() const {
+  return {Code::fenced, "a restored cluster has taken the vault " + address_ +
+                            " over; this cluster needs another prefix"};
+}
+
+// A damaged claim of somebody else may be that of a restored cluster.
+Result<void> Store::check_may_claim(const LastClaim& last, const Claim& own, uint64_t known) const {
+  if (last.damage && last.writer > known) return *last.damage;
+  if (last.claim && last.claim->incarnation > own.incarnation) return taken_over();
+  return {};
+}
+
+Result<uint64_t> Store::take_over(const Claim& own, uint64_t known) {
+  DFS_VALUE(const LastClaim last, last_claim(known));
+  if (last.claim == own) return last.writer;
+  DFS_CHECK(check_may_claim(last, own, known));
+  DFS_CHECK(put_label());
+  DFS_CHECK(put(claim_name(last.writer + 1), {encode(own)}));
+  return last.writer + 1;
+}
+
+Result<bool> Store::confirm(uint64_t writer, const Claim& own) {
+  const Result<Claim> next = get_as<Claim>(claim_name(writer + 1));
+  if (next && *next == own) return false;  // the cluster has claimed again meanwhile
+  if (next) return taken_over();
+  if (next.code() != Code::not_found) return next.error();
+  const Result<Claim> present = get_as<Claim>(claim_name(writer));
+  if (is_bad_key(present.code())) return false;
+  if (!present) return present.error();
+  if (*present != own) return taken_over();
+  return true;
+}
+
+}  // namespace dfs::vault

@@ -1,0 +1,12 @@
+// The bucket of a vault, with libcurl. It follows no redirect, uses no proxy, and verifies the
+// certificate of an https endpoint.
+#pragma once
+
+#include "actors/vault/bucket.h"
+
+namespace dfs::cli {
+
+// As vault::OpenBucket. A place or a key that is no good makes each call fail.
+std::shared_ptr<vault::RemoteBucket> open_s3_bucket(const VaultPlace& place, const VaultKey& key);
+
+}  // namespace dfs::cli

@@ -1,0 +1,155 @@
+// The conversation "vault": the leading head copies the whole cluster into an S3 bucket
+// (actors/vault/README.md). The monitor answers. ClusterStatus tells the state.
+//
+// A request that needs the bucket gets `busy` until the head has the answer. Ask again with the
+// same request id, as Calls::ask() does. `io_error` means that the bucket has failed.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "messages/namespace.h"
+
+namespace dfs {
+
+inline constexpr uint64_t kVaultKeepMsDefault = 30 * 86'400'000ULL;
+inline constexpr uint64_t kVaultEveryMsDefault = 60'000;
+inline constexpr uint64_t kVaultPatienceMsDefault = 3'600'000;
+inline constexpr uint64_t kVaultTimeMsMin = 1000;
+inline constexpr uint64_t kVaultTimeMsMax = 100 * 365 * 86'400'000ULL;
+inline constexpr size_t kVaultTextBytesMax = 512;
+inline constexpr size_t kVaultAuthoritiesBytesMax = 64 * 1024;
+inline constexpr size_t kVaultFindingsMax = 16;
+inline constexpr size_t kFetchedObjectsMax = 64;
+
+struct VaultPlace {
+  std::string address = {};      // s3://BUCKET/PREFIX
+  std::string endpoint = {};     // https://HOST[:PORT]
+  std::string region = {};       // empty: us-east-1, or the one that the server names
+  std::string authorities = {};  // PEM; empty: those of the system
+  const char* invalid() const {
+    if (address.size() > kVaultTextBytesMax) return "the address of the vault is too long";
+    if (endpoint.size() > kVaultTextBytesMax) return "the endpoint is too long";
+    if (region.size() > kNameBytesMax) return "the region is too long";
+    return authorities.size() > kVaultAuthoritiesBytesMax ? "the certificates are over 64 KiB"
+                                                          : nullptr;
+  }
+  DFS_FIELDS(address, endpoint, region, authorities)
+};
+
+// The credentials for the bucket. No answer of the heads has them.
+struct VaultKey {
+  std::string access_key = {};
+  Blob secret = {};
+  const char* invalid() const {
+    const bool is_long =
+        access_key.size() > kVaultTextBytesMax || secret.bytes.size() > kVaultTextBytesMax;
+    return is_long ? "the key for the bucket is too long" : nullptr;
+  }
+  DFS_FIELDS(access_key, secret)
+};
+
+// It is the outcome of AddVault, RemoveVault, SetPoolVault and FetchObjects.
+struct VaultChanged {
+  std::string address = {};  // these two are those of the vault, after the first two requests
+  std::string cluster = {};
+  DFS_MESSAGE(VaultChanged, address, cluster)
+};
+
+// Gives the cluster a vault, or new settings for the one that it has. The leader tries the bucket
+// first. `exists`: the cluster has another vault, or the bucket is that of another cluster.
+// `denied`: the bucket refuses the key. `fenced`: a restored cluster writes this vault.
+struct AddVault {
+  VaultPlace place = {};
+  VaultKey key = {};
+  uint64_t keep_ms = 0;  // these three: 0 means as it is, or the default
+  uint64_t every_ms = 0;
+  uint64_t patience_ms = 0;
+  bool history = false;      // also send the content that only former versions have
+  bool dry_run = false;      // only try the bucket
+  std::string cluster = {};  // of the kit; `invalid` if the vault would be that of another one
+  using Reply = VaultChanged;
+  const char* invalid() const {
+    const char* const why = place.invalid();
+    return why != nullptr ? why : key.invalid();
+  }
+  DFS_MESSAGE(AddVault, place, key, keep_ms, every_ms, patience_ms, history, dry_run, cluster)
+};
+
+// The cluster stops writing its vault. The bucket keeps what it has. `not_found`; `conflict` while
+// a restore still needs content from there.
+struct RemoveVault {
+  using Reply = VaultChanged;
+  DFS_MESSAGE(RemoveVault)
+};
+
+// Says whether the vault gets the content of a pool. It needs no vault. `not_found`.
+struct SetPoolVault {
+  std::string pool = {};
+  bool left_out = false;
+  using Reply = VaultChanged;
+  const char* invalid() const { return pool.size() > kNameBytesMax ? "pool is long" : nullptr; }
+  DFS_MESSAGE(SetPoolVault, pool, left_out)
+};
+
+// A state of the cluster that a restore can go back to.
+struct VaultPoint {
+  uint64_t writer = 0;  // grows with each restore
+  LogIndex index = 0;
+  int64_t time_ms = 0;
+  DFS_FIELDS(writer, index, time_ms)
+};
+
+struct VaultPoints {
+  std::vector<VaultPoint> points = {};  // the oldest first
+  std::string next = {};                // empty: this is the last page
+  DFS_MESSAGE(VaultPoints, points, next)
+};
+// Lists the points that the bucket has. `not_found`: there is no vault.
+struct ListVaultPoints {
+  std::string after = {};  // `next` of the page before
+  using Reply = VaultPoints;
+  const char* invalid() const {
+    return after.size() > kVaultTextBytesMax ? "after is long" : nullptr;
+  }
+  DFS_MESSAGE(ListVaultPoints, after)
+};
+
+// All counts are keys of the bucket.
+struct VaultCheck {
+  bool done = false;  // false: ask again with the same attempt
+  uint64_t listed = 0;
+  uint64_t read = 0;
+  uint64_t read_bytes = 0;
+  uint64_t missing = 0;
+  uint64_t damaged = 0;
+  uint64_t beyond_repair = 0;  // of these two; the cluster no longer has their content
+  uint64_t deleted_points = 0;
+  uint64_t deleted = 0;                    // with the points
+  std::string refusal = {};                // why the bucket deletes nothing
+  std::vector<std::string> findings = {};  // the first missing and damaged keys
+  DFS_MESSAGE(VaultCheck, done, listed, read, read_bytes, missing, damaged, beyond_repair,
+              deleted_points, deleted, refusal, findings)
+};
+// Prunes the bucket, compares it with the table, reads a sample, and has the writer send again what
+// is bad. `not_found`; `conflict`: the job is paused.
+struct CheckVault {
+  uint64_t attempt = 0;  // random; another number begins another check
+  bool all = false;      // read every key
+  VaultKey key = {};     // for the deletions; empty: that of the vault
+  using Reply = VaultCheck;
+  const char* invalid() const { return key.invalid(); }
+  DFS_MESSAGE(CheckVault, attempt, all, key)
+};
+
+// A follower tells the leader that a reader waits for these objects from the vault.
+struct FetchObjects {
+  std::vector<ObjectId> objects = {};
+  using Reply = VaultChanged;
+  const char* invalid() const {
+    return objects.size() > kFetchedObjectsMax ? "there are too many objects" : nullptr;
+  }
+  DFS_MESSAGE(FetchObjects, objects)
+};
+
+}  // namespace dfs

@@ -1,0 +1,157 @@
+#include "tests/sim/vault/vault_watch.h"
+
+#include "actors/monitor/buckets/key_versions.h"
+#include "actors/monitor/history/former_content.h"
+#include "actors/monitor/history/snapshots.h"
+#include "actors/monitor/monitor_machine.h"
+#include "actors/monitor/rows/vault_rows.h"
+#include "actors/replica/log/log_record.h"
+#include "tests/sim/mounts/all_rows.h"
+#include "tests/sim/sim_disk.h"
+
+namespace dfs::sim {
+
+namespace {
+
+class NeededChunks {
+ public:
+  NeededChunks(Rows& rows, std::set<std::string>& names) : rows_(rows), names_(names) {}
+
+  Result<void> add(const std::vector<Slice>& slices) {
+    for (const Slice& slice : slices) DFS_CHECK(add(slice.object));
+    return {};
+  }
+
+ private:
+  Result<void> add(ObjectId id) {
+    if (!seen_.insert(id).second) return {};
+    DFS_VALUE(const ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
+    if (row.pack != 0) return add(row.pack);
+    if (row.groups.empty() || row.absence == Absence::lost) return add(row.slices);
+    DFS_VALUE(const auto left_out, rows_.get<LeftOutRow>(keys::kVaultLeftOut));
+    DFS_VALUE(const PoolId pool, meant_pool(rows_, row.groups.front()));
+    if (left_out && std::ranges::count(left_out->pools, pool) > 0) return {};
+    for (uint64_t chunk = 0; chunk < vault::chunks_of(row.size); ++chunk) {
+      names_.insert(vault::chunk_name({id, chunk}));
+    }
+    return {};
+  }
+
+  Rows& rows_;
+  std::set<std::string>& names_;
+  std::set<ObjectId> seen_;
+};
+
+Result<void> add_needed_chunks(Table& table, std::set<std::string>& names) {
+  Rows rows(table);
+  NeededChunks chunks(rows, names);
+  for (const auto& [key, inode] : all_rows<InodeRow>(table, {keys::kInode})) {
+    DFS_CHECK(chunks.add(inode.slices));
+  }
+  DFS_VALUE(const auto versions, rows.first_keys({keys::kKeyVersion}, SIZE_MAX));
+  for (const std::string& key : versions) {
+    DFS_VALUE(const auto value, table.get(key));
+    DFS_VALUE(const RecordedVersion version, recorded_version(key, *value));
+    DFS_CHECK(chunks.add(version.file.slices));
+  }
+  DFS_VALUE(const VaultRow vault, require_vault(rows));
+  Pins pins(rows);
+  DFS_CHECK(pins.load());
+  for (const auto& [key, row] : all_rows<HistoryRow>(table, {keys::kHistory, keys::kInode})) {
+    DFS_VALUE(const auto snapshot, pins.needed_by(key, row));
+    DFS_VALUE(const InodeRow version, version_in(row));
+    if (snapshot || vault.history) DFS_CHECK(chunks.add(version.slices));
+  }
+  return {};
+}
+
+}  // namespace
+
+VaultWatch::VaultWatch(SimBucket& bucket, const std::string& cluster, int64_t keep_ms,
+                       Findings& findings)
+    : bucket_(bucket),
+      keep_ms_(keep_ms),
+      findings_(findings),
+      store_(bucket.open_directly(), "s3://sim", cluster, kVaultSecret, false) {
+  bucket_.changed = std::bind_front(&VaultWatch::changed, this);
+}
+
+std::vector<VaultPoint> VaultWatch::points() const {
+  std::vector<VaultPoint> all;
+  all.reserve(needs_.size());
+  for (const auto& [name, needed] : needs_) all.push_back(*vault::parse_point_name(name));
+  return all;
+}
+
+void VaultWatch::changed(const std::string& name, const std::optional<std::string>& before) {
+  const auto now = bucket_.keys.find(name);
+  if (now == bucket_.keys.end()) return key_went(name);
+  if (before && *before != now->second) findings_.fault("the key " + name + " gets other content");
+  if (!before && name.starts_with(vault::kPoints)) point_came(name);
+}
+
+// Then that point is outside of the kept time.
+bool VaultWatch::has_old_point_after(const std::string& name) const {
+  const auto later = needs_.upper_bound(name);
+  return later != needs_.end() &&
+         vault::parse_point_name(later->first)->time_ms <= bucket_.now_ms() - keep_ms_;
+}
+
+void VaultWatch::point_came(const std::string& name) {
+  if (has_old_point_after(name)) return;
+  Result<std::set<std::string>> needed = keys_for(name);
+  if (!needed) return findings_.fault("the table of " + name + ": " + needed.error().describe());
+  for (const std::string& key : *needed) {
+    if (!bucket_.keys.contains(key)) return findings_.fault(name + " comes without " + key);
+  }
+  ++findings_.tally["vault: a point is whole"];
+  needs_[name] = std::move(*needed);
+}
+
+void VaultWatch::key_went(const std::string& name) {
+  ++findings_.tally["vault: a key is pruned from " + name.substr(0, name.find('/'))];
+  if (needs_.contains(name) && !has_old_point_after(name)) {
+    findings_.fault(name + " is deleted within the kept time");
+  }
+  needs_.erase(name);
+  for (const auto& [point, needed] : needs_) {
+    if (needed.contains(name))
+      return findings_.fault(name + " is deleted, but " + point + " needs it");
+  }
+}
+
+// A point mostly continues the one before, so only its new pieces are applied.
+Result<void> VaultWatch::build_table(const vault::Point& point) {
+  const vault::Chain& chain = point.chain;
+  const size_t known = built_.ends.size();
+  const bool follows = replay_ && built_.serial == chain.serial && known <= chain.ends.size();
+  built_ = chain;
+  if (!follows) {
+    ++findings_.tally["vault: a base is loaded"];
+    const archive::Machinery machinery = machinery_of(MonitorSettings());
+    replay_ = std::make_unique<Replay>(std::make_shared<MemTable>(), machinery.make_machine,
+                                       machinery.replica);
+    SimDisk disk;
+    return vault::PointReader(store_, {}).load(point, kVaultSecret, *replay_, disk, "/base");
+  }
+  const std::vector<std::string> names = vault::names_of(chain);
+  for (size_t i = chain.parts + known; i < names.size(); ++i) {
+    DFS_VALUE(const Payload piece, store_.get(names[i]));
+    DFS_VALUE(const LogEntries entries, decode_entries(piece.view()));
+    DFS_CHECK(replay_->apply(entries));
+  }
+  if (replay_->applied().index == point.at.index && replay_->applied().hash == point.at.hash)
+    return {};
+  return Error{Code::conflict, "it is not the table of the heads"};
+}
+
+Result<std::set<std::string>> VaultWatch::keys_for(const std::string& name) {
+  DFS_VALUE(const auto point, store_.get_as<vault::Point>(name));
+  DFS_CHECK(build_table(point));
+  const std::vector<std::string> of_table = vault::names_of(point.chain);
+  std::set<std::string> names(of_table.begin(), of_table.end());
+  if (point.unreadable == 0) DFS_CHECK(add_needed_chunks(replay_->table(), names));
+  return names;
+}
+
+}  // namespace dfs::sim
