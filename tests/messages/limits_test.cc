@@ -502,6 +502,25 @@ TEST_SUITE("messages") {
     CHECK(RetirePool{std::string(kNameBytesMax + 1, 'x')}.invalid() != nullptr);
   }
 
+  TEST_CASE("the vault") {
+    const auto check = [](size_t limit, const auto& request_with) {
+      CAPTURE(limit);
+      CHECK(request_with(std::string(limit, 'x')).invalid() == nullptr);
+      CHECK(request_with(std::string(limit + 1, 'x')).invalid() != nullptr);
+    };
+    using Text = const std::string&;
+    check(kVaultTextBytesMax, [](Text text) { return AddVault{{.address = text}}; });
+    check(kVaultTextBytesMax, [](Text text) { return AddVault{{.endpoint = text}}; });
+    check(kNameBytesMax, [](Text text) { return AddVault{{.region = text}}; });
+    check(kVaultAuthoritiesBytesMax, [](Text text) { return AddVault{{.authorities = text}}; });
+    check(kVaultTextBytesMax, [](Text text) { return AddVault{.key = {text}}; });
+    check(kVaultTextBytesMax, [](Text text) { return CheckVault{.key = {"key", Blob{text}}}; });
+    check(kNameBytesMax, [](Text text) { return SetPoolVault{text}; });
+    check(kVaultTextBytesMax, [](Text text) { return ListVaultPoints{text}; });
+    check(kFetchedObjectsMax,
+          [](Text text) { return FetchObjects{std::vector<ObjectId>(text.size())}; });
+  }
+
   TEST_CASE("a block id prints as object in hex and index") {
     CHECK(to_string(BlockId{0x1f, 3}) == "1f:3");
     CHECK(to_string(BlockId{UINT64_MAX, UINT32_MAX}) == "ffffffffffffffff:4294967295");

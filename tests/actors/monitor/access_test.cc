@@ -70,6 +70,9 @@ const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
                                             Type::ReadPastSlices};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
 const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool};
+const std::set<Type> kServedForVault = {Type::AddVault,     Type::RemoveVault,
+                                        Type::SetPoolVault, Type::ListVaultPoints,
+                                        Type::CheckVault,   Type::FetchObjects};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
@@ -173,13 +176,13 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 147);
+    CHECK(understood.size() == 153);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
                              kServedForPacks.contains(type) || kServedForMoves.contains(type) ||
                              kServedForMaintenance.contains(type) ||
-                             kServedForSnapshots.contains(type) ||
+                             kServedForSnapshots.contains(type) || kServedForVault.contains(type) ||
                              kServedForSettings.contains(type);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }
