@@ -40,6 +40,7 @@ SUITES = [
     ("test_storage", "test_storage", ["--abort-after=1"]),
     ("test_locks", "test_locks", ["--abort-after=1"]),
     ("test_client", "test_client", ["--abort-after=1"]),
+    ("test_sim_vault", "test_sim_vault", ["--abort-after=1"]),
     ("dfs_sim, foresight", "dfs_sim", ["--kind", "foresight", "--seeds", "1..100", "--once"]),
     ("dfs_sim, everything", "dfs_sim", ["--kind", "everything", "--seeds", "1..100", "--once"]),
     ("dfs_sim, codes", "dfs_sim", ["--kind", "codes", "--seeds", "1..100", "--once"]),
