@@ -1,6 +1,7 @@
 // From a new server to an S3 client that works, without a command line. It prints the line for
 // further machines; tests/system/administration.py starts two with it.
 //   node new_cluster_journey.mjs FOLDER_FOR_PICTURES CONSOLE SCRATCH CLOSED_LDAP_ADDRESS
+// ZDFS_VAULT has the endpoint, the access key and the secret of a store with the bucket "backup".
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -162,6 +163,27 @@ async function tests_log_ins(person) {
   await page.getByRole("button", { name: "Turn off: LDAP" }).waitFor({ state: "detached" });
 }
 
+async function sets_up_a_vault(person) {
+  const { page } = person;
+  const [endpoint, access_key, secret] = process.env.ZDFS_VAULT.split(" ");
+  await press(person, "Backup", "link");
+  await page.getByText("Set up a vault").press("Enter");
+  for (const [label, text] of Object.entries({ "Bucket and prefix": "s3://backup/zdfs",
+    "URL of the S3 server": endpoint, "Access key of the bucket": access_key,
+    "Secret key of the bucket": secret, "New passphrase for the kit": "far from the fire",
+    "The same passphrase again": "far from the fire", "Passphrase of the saved kit": "another",
+  })) await page.getByLabel(label).fill(text);
+  const kit = await person.downloaded(() => press(person, "Download the kit"));
+  await page.getByLabel("The saved kit", { exact: true }).setInputFiles(kit);
+  await press(person, "Start the vault");
+  await person.text("does not open this kit");
+  await look_at(person, "vault-set-up");
+  await page.getByLabel("Passphrase of the saved kit").fill("far from the fire");
+  await press(person, "Start the vault");
+  await person.text("Still to send");
+  await look_at(person, "vault");
+}
+
 async function watches_the_cluster(person) {
   const { page } = person;
   await press(person, "Doctor", "link");
@@ -194,7 +216,9 @@ await desk.open();
 try {
   const person = await desk.person(admin);
   for (const step of [saves_the_keys, adds_two_machines, maintains_a_machine,
-    makes_a_pool_for_a_folder, adds_people, tests_log_ins, watches_the_cluster]) await step(person);
+    makes_a_pool_for_a_folder, adds_people, tests_log_ins, sets_up_a_vault, watches_the_cluster]) {
+    await step(person);
+  }
   await person.leave();
   const ben = await logs_in_for_the_first_time(desk, "ben:a first one 1");
   await gets_a_working_s3_client(ben, { group, scratch });

@@ -13,6 +13,7 @@ from outside_servers import (MODULES, PEOPLE, Directory, Provider, group_entry, 
 from server_farm import manual_block
 from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until, write_bytes)
+from vault_sites import second_zdfs
 
 PAGE = "operate/console.md"
 
@@ -266,11 +267,12 @@ def a_browser_takes_a_new_server_to_a_working_s3_client(t):
         raise Skipped("there is no browser; tests/console/run.sh installs one")
     if not os.path.exists("/usr/bin/aws"):
         raise Skipped("needs awscli")
-    servers = first_server(t)
+    servers, far = first_server(t), second_zdfs(t)
     script = os.path.join(ROOT, "tests", "console", "new_cluster_journey.mjs")
     run = Run(["node", script, MODULES, servers.url(1, "console"), t.directory,
                f"ldap://127.0.0.1:{held_port(t)}"], t.directory,
-              {"ZDFS_PASSWORD": servers.welcome["password"], "HOME": t.directory})
+              {"ZDFS_PASSWORD": servers.welcome["password"], "HOME": t.directory,
+               "ZDFS_VAULT": f"{far.url} {far.access_key} {far.secret}"})
     t.at_end(run.end)
     wait_until(lambda: run.out.endswith("\n") or not run.running(), "the line for a machine", 120)
     check(run.running(), run.err)

@@ -133,7 +133,8 @@ ASKED_ELSEWHERE = {"post /api/v1/session", "put /api/v1/session", "delete /api/v
                    "patch /api/v1/uploads/{path}", "delete /api/v1/uploads/{path}",
                    "post /api/v1/oidc/begin", "post /api/v1/oidc/finish",
                    "delete /api/v1/heads/{head}", "post /api/v1/nodes/{node}/disks",
-                   "post /api/v1/cluster/keys/check", "post /api/v1/settings/test-log-ins"}
+                   "post /api/v1/cluster/keys/check", "post /api/v1/settings/test-log-ins",
+                   "post /api/v1/vault/kit", "put /api/v1/vault", "delete /api/v1/vault"}
 SOON = {"expires_ms": int(time.time() * 1000) + 86_400_000}
 BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
           "/api/v1/zip/{path}": "name=f", "/api/v1/sign-up": {"open": True},
@@ -303,7 +304,8 @@ def the_metrics_are_those_that_monitoring_asks_for(t):
     check("zdfs_cluster_visible 0" in stranger and "zdfs_node_up" not in stranger, "others do not")
     folder = os.path.join(ROOT, "deploy", "grafana")
     for path in glob.glob(folder + "/*.json") + glob.glob(folder + "/*.yml"):
-        wanted = set(re.findall(r"\bzdfs_\w+", read_bytes(path).decode()))
+        # This cluster has no vault. vault_troubles.py asks for those metrics.
+        wanted = set(re.findall(r"\bzdfs_(?!vault_)\w+", read_bytes(path).decode()))
         check_equal(wanted - known, set(), f"what {os.path.basename(path)} asks for in vain")
     if not shutil.which("promtool"):
         raise Skipped("promtool is missing; install the package prometheus")

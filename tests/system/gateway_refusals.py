@@ -36,7 +36,7 @@ OF_ADMINISTRATORS = [
     ("PATCH", "settings", {"changes": [{"name": "oidc-label", "values": ["x"]}]}),
     ("POST", "settings/test-log-ins", {}), ("POST", "cluster/keys", None),
     ("POST", "cluster/backup", None), ("GET", "trends", None), ("GET", "doctor", None),
-    ("GET", "audit", None)]
+    ("GET", "audit", None), ("POST", "vault/kit", {}), ("DELETE", "vault", None)]
 # Requests that would work for the owner of the bucket.
 BOX, VERSION = "buckets/box", "/version?key=out/file&version=null"
 OF_OWNERS = [

@@ -26,11 +26,10 @@ class ServerCluster(Cluster):
 
     def up(self, storages, settings="", s3=False, **_):
         self.take_conditions(1, settings)
-        for folder in ("conf", "data", "log", "run"):
-            os.makedirs(os.path.join(self.directory, folder), exist_ok=True)
+        self._make_folders()
         settings = re.sub(r"^\[.*\]$", "", settings, flags=re.M)  # a server has all roles
         flags = ["--config", write_bytes(self._file("conf/server.conf"), settings.encode()),
-                 "--s3-listen", "127.0.0.1:0" if s3 else ""]
+                 "--s3-listen", "127.0.0.1:0" if s3 else "", "--found", "yes"]
         welcome = welcome_of(self._start_server(*flags).out)
         self._log_in(welcome["password"])
         if not s3:
@@ -49,25 +48,36 @@ class ServerCluster(Cluster):
     def _file(self, name):
         return os.path.join(self.directory, name)
 
-    def _start_server(self, *flags):
-        name = f"server-{len(self.names) + 1}"
-        address = "127." + ".".join(str(random.SystemRandom().randrange(1, 255)) for _ in range(3))
-        run = Run([os.path.join(self.context.bin, "dfsd"), "server", *flags, "--host", name,
-                   "--data", self._file(f"data/{name}"), "--listen", f"tcp://{address}:{PORT}",
-                   "--console-listen", "127.0.0.1:0", "--log-level", "info", "--found", "yes",
-                   "--log-file", self._file(f"log/{name}.log"),
-                   "--client-config", self._file(f"conf/{name}-client.conf"),
-                   "--pid-file", self._file(f"run/{name}.pid"),
-                   "--ready-file", self._file(f"run/{name}.ready")],
-                  self.context.directory,
-                  os.environ | self.of_processes | {"XDG_STATE_HOME": self._file("data")})
-        self.names.append(name)
-        self.servers.append(run)
+    def _make_folders(self):
+        for folder in ("conf", "data", "log", "run"):
+            os.makedirs(self._file(folder), exist_ok=True)
 
+    def _variables(self):
+        return os.environ | self.of_processes | {"XDG_STATE_HOME": self._file("data")}
+
+    def _begin_server(self, name, *flags):
+        address = "127." + ".".join(str(random.SystemRandom().randrange(1, 255)) for _ in range(3))
+        return Run([os.path.join(self.context.bin, "dfsd"), "server", *flags, "--host", name,
+                    "--data", self._file(f"data/{name}"), "--listen", f"tcp://{address}:{PORT}",
+                    "--console-listen", "127.0.0.1:0", "--log-level", "info",
+                    "--log-file", self._file(f"log/{name}.log"),
+                    "--client-config", self._file(f"conf/{name}-client.conf"),
+                    "--pid-file", self._file(f"run/{name}.pid"),
+                    "--ready-file", self._file(f"run/{name}.ready")],
+                   self.context.directory, self._variables())
+
+    def _await_ready(self, name, run):
         def is_ready():
             check(run.running(), f"{name} has ended with {run.code}: {run.err}")
             return os.path.exists(self._file(f"run/{name}.ready"))
         wait_until(is_ready, f"{name} is ready", 120)
+
+    def _start_server(self, *flags):
+        name = f"server-{len(self.names) + 1}"
+        run = self._begin_server(name, *flags)
+        self.names.append(name)
+        self.servers.append(run)
+        self._await_ready(name, run)
         return run
 
     def _log_in(self, password):

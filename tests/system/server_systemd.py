@@ -6,6 +6,7 @@ from booted_machine import BootedMachine
 from marks import mostly_waits
 from packages import packages_in
 from server_farm import Farm, manual_block, welcome_of
+from servers import grown
 from support import MIB, check, check_equal, make_bytes, read_bytes, test, wait_until, write_bytes
 
 SMALL = ("--segment-size", "256M", "--password-memory", "1M")  # its files are in memory
@@ -87,3 +88,35 @@ def a_packaged_server_is_restored_under_systemd_with_two_commands(t):
     check_equal(read_bytes(f"{shared}/got"), content, "the file")
     second.s3(welcome, other_place, "PUT", "/bucket")
     check("one-time password" in fresh.run("dfsd", "password"), "dfsd password on a server")
+
+
+@test
+@mostly_waits
+def a_packaged_server_comes_back_from_a_vault_under_systemd(t):
+    shared = t.path("shared")
+    packages = packages_in(t, shared, ("client", "server")).values()
+    os.chmod(shared, 0o700)  # the user zdfs cannot read the kit there
+    first, far, place = Farm(t, "a", "far", "fresh").hosts
+    write_bytes(f"{shared}/password", grown(first)["password"].encode())
+    grown(far)
+    far.ctl("bucket", "create", "backup")
+    key = far.file("key", far.ctl("token", "create", "--s3").out.encode())
+    content = make_bytes(MIB)
+    first.ctl("put", first.file("file", content), "/")
+    first.ctl("vault", "add", "s3://backup/zdfs", "--endpoint", f"http://{far.address}:9000",
+              "--key-file", key, "--kit", f"{shared}/zdfs.kit", "--passphrase-file",
+              write_bytes(f"{shared}/passphrase", b"far from the fire"))
+    first.ctl("vault", "status", "--wait")
+    first.server.end()
+
+    fresh = installed(place, shared, packages)
+    said = fresh.run("dfsd", "setup", "--from-vault", "/backup/zdfs.kit", "--passphrase-file",
+                     "/backup/passphrase", *SMALL)
+    check("has restored the state of" in said, said)
+    check("vault" not in fresh.run("cat", "/etc/zdfs/server.conf"), "the flag has stayed")
+    fresh.run("test", "!", "-e", "/var/lib/zdfs/once")
+    fresh.run("systemctl", "restart", "zdfs-server")
+    wait_ready(fresh, "its restart")
+    fresh.run("dfsctl", "login", "admin", "--password-file", "/backup/password")
+    fresh.run("dfsctl", "get", "/file", "/backup/got")
+    check_equal(read_bytes(f"{shared}/got"), content, "the file")

@@ -1,4 +1,4 @@
-// What an administrator keeps outside of the cluster: its vault, its keys, and a backup of the heads.
+// What an administrator keeps outside of the cluster: a vault, the keys, and a backup of the heads.
 
 import { address, ask, get, post } from "./api.js";
 import { field } from "./dialog.js";

@@ -10,7 +10,8 @@ export const messages = {
   ...admin_messages,
   ...cluster_messages,
   ...event_messages,
-  ...team_messages, ...vault_messages,
+  ...team_messages,
+  ...vault_messages,
   // Everywhere
   cluster_away: ["The storage is not available", "存储暂时不可用"],
   cluster_away_text: ["The storage does not answer at the moment.",

@@ -76,10 +76,12 @@ function state_of(vault, again) {
     h("section", { class: "tiles" },
       tile(t("vault_age"), vault_lag(vault), vault.point_index ? moment(vault.point_ms) : ""),
       tile(t("vault_backlog"), bytes(vault.backlog_bytes), rate(vault.bytes_per_second)),
-      tile(t("vault_size"), bytes(vault.bytes), t("vault_keeps", { time: duration(vault.keep_ms) }))),
+      tile(t("vault_size"), bytes(vault.bytes),
+        t("vault_keeps", { time: duration(vault.keep_ms) }))),
     h("div", { class: "choices" },
       h("button", { type: "button", onclick: again }, t("vault_refresh")),
-      vault.role !== "rehearsal" && h("button", { type: "button", onclick: stop }, t("vault_remove"))),
+      vault.role !== "rehearsal" &&
+        h("button", { type: "button", onclick: stop }, t("vault_remove"))),
   ];
 }
 
@@ -89,8 +91,9 @@ export function vault_card(vault, stem, again) {
   const is_good = vault?.role === "writer" && vault.point_index > 0 &&
     vault.age_ms <= vault.patience_ms;
   return h("section", { class: "card" },
-    h("header", {}, h("h2", {}, t("vault")), h("span", { class: is_good ? "pill good" : "pill weak" },
-      has_vault ? vault_lag(vault) : t("vault_none"))),
+    h("header", {}, h("h2", {}, t("vault")),
+      h("span", { class: is_good ? "pill good" : "pill weak" },
+        has_vault ? vault_lag(vault) : t("vault_none"))),
     h("p", {}, t("vault_text")),
     has_vault ? state_of(vault, again)
       : h("details", {}, h("summary", {}, t("vault_set_up")), set_up(stem, again)));
