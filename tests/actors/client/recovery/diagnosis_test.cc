@@ -49,12 +49,12 @@ TEST_SUITE("client") {
     }
     SUBCASE("a vault without a point") {
       symptoms.status.vault = {.role = kVaultWriter, .patience_ms = 5000, .age_ms = 5000};
-      wanted = "warning vault: the vault has no point after 5 s\n";
+      wanted = "warning vault: the vault has no point after 5 seconds\n";
     }
     SUBCASE("a vault that is behind") {
       symptoms.status.vault = {.role = kVaultWriter, .point_index = 1, .age_ms = 5000};
       symptoms.status.vault.trouble = "no answer";
-      wanted = "problem vault: the vault is 5 s behind: no answer\n";
+      wanted = "problem vault: the vault is 5 seconds behind: no answer\n";
     }
     SUBCASE("clocks") {
       machine.clock_off_ms = -1000;
