@@ -1,8 +1,9 @@
 """What the tests of leases and of write-back share: counters, trees to work on, attempts."""
+import contextlib
 import os
 
 from mounting import Mount
-from support import Failed, make_bytes, wait_until, write_bytes
+from support import Failed, check, make_bytes, wait_until, write_bytes
 
 ATTEMPTS = 4
 FILES_PER_DIRECTORY = 20
@@ -42,6 +43,26 @@ def earn_lease(mount, name):
             os.path.lexists(mount / f"{name}/missing")
         return has_lease(mount, "/" + name)
     wait_until(earned, f"a lease on {name}", 90)
+
+
+def earn_write_lease(mount, name):
+    def earned():
+        for _ in range(10):
+            os.unlink(write_bytes(mount / f"{name}/scratch", b""))
+        return has_lease(mount, "/" + name, ("write",))
+    wait_until(earned, f"a write lease on {name}", 90)
+
+
+@contextlib.contextmanager
+def through_the_queue(mount, name):
+    """The changes of the block use write-back in this directory. After a recall above it, the heads
+    grant no lease for a while, so the block begins when the mount has one."""
+    earn_write_lease(mount, name)
+    mount.run("sync .")
+    batches = counter(mount.cluster, "batches")
+    yield
+    mount.run("sync .")
+    check(counter(mount.cluster, "batches") > batches, "nothing was queued")
 
 
 def make_tree(path, count):

@@ -8,7 +8,8 @@ import stat
 
 from gateway_client import log_in_administrator
 from leasing import (ATTEMPTS, GIT, LONG_SESSIONS, check_count, check_entries, counter, earn_lease,
-                     has_lease, leases_of, make_repository, make_tree, requests_for, small_cluster)
+                     earn_write_lease, leases_of, make_repository, make_tree, requests_for,
+                     small_cluster)
 from marks import about_failures, keeps_history, mostly_waits, shows, without_packer
 from mounting import Mount, as_user, fails_with, opened, token_for_others
 from people import add_user, administrator
@@ -401,14 +402,6 @@ RIGHTS_TREE = """
     chmod 755 fixed; chmod 1777 sticky; chmod 2777 setgid; chmod 600 private
     setfacl -m u:1000:-,u:1234:-,u:65534:- denied
     setfacl -d -m u::rwx,u:77:rwx,g::rx,o::- inherits"""
-
-
-def earn_write_lease(mount, name):
-    def earned():
-        for _ in range(10):
-            os.unlink(write_bytes(mount / f"{name}/scratch", b""))
-        return has_lease(mount, "/" + name, ("write",))
-    wait_until(earned, f"a write lease on {name}", 90)
 
 
 @test

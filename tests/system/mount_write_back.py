@@ -6,7 +6,7 @@ import random
 
 from encrypted import SECRET, found_in
 from leasing import (ATTEMPTS, GIT, LONG_SESSIONS, attributes_in, check_entries, counter,
-                     make_repository, make_tree, small_cluster, status_of)
+                     make_repository, make_tree, small_cluster, status_of, through_the_queue)
 from marks import (about_failures, keeps_history, mostly_waits, release, separate_daemons, shows,
                    without_packer)
 from mounting import Mount, fails_with, opened, token_for_others
@@ -243,15 +243,12 @@ def write_back_reports_a_full_quota_at_the_call_and_loses_nothing(t):
     # This quota has room for a queue at first. Holes then take that room.
     cluster.ctl("mkdir", "/large")
     cluster.ctl("quota", "set", "--bytes", "100M", "/large")
-    batches = counter(cluster, "batches")
     os.mkdir(mount / "large/d")
     sizes = {}
-    with fails_with(errno.EDQUOT):
+    with through_the_queue(mount, "large/d"), fails_with(errno.EDQUOT):
         for number in range(200):
             os.truncate(write_bytes(mount / f"large/d/{number}", b"text"), MIB)
             sizes[str(number)] = MIB
-    mount.run("sync .")
-    check(counter(cluster, "batches") > batches, "nothing was queued")
     listing = cluster.ctl("--json", "ls", "/large/d").json
     stored = {entry["name"]: entry["size"] for entry in listing}
     check(len(sizes) >= 99 and sizes.items() <= stored.items(), f"{len(sizes)} files: {stored}")
@@ -267,12 +264,11 @@ def write_back_into_an_encrypted_pool_leaves_no_clear_bytes(t):
     mount = Mount(cluster, WRITE_BACK)
     files = {f"f{size}": SECRET + make_bytes(size) for size in (0, 300, 5000, 60_000, 100_000)}
     os.makedirs(mount / "safe/d/e")
-    for name, data in files.items():
-        write_bytes(mount / f"safe/d/e/{name}", data)
-    mount.run("sync .")
+    with through_the_queue(mount, "safe/d/e"):
+        for name, data in files.items():
+            write_bytes(mount / f"safe/d/e/{name}", data)
     for name, data in files.items():
         check_equal(cluster.get_bytes(f"/safe/d/e/{name}"), data, name)
-    check(counter(cluster, "batches") > 0, "nothing was queued")
     check_equal(found_in(cluster, "", (SECRET,)), set(), "what is readable on the disks")
     os.mkdir(mount / "plain")
     write_bytes(mount / "plain/f", files["f5000"])
@@ -296,15 +292,16 @@ def attributes_and_times_stay_as_stat_showed_them_before_the_commit(t):
     other = Mount(cluster, "leases=off")
     for name, options in (("default", []), ("queued", [WRITE_BACK])):
         mount = Mount(cluster, *options)
-        mount.run(f"mkdir {name}; cd {name}\n{WORK}")
-        before = attributes_in(mount / name)
+        os.mkdir(mount / name)
+        with through_the_queue(mount, name) if options else contextlib.nullcontext():
+            mount.run(f"cd {name}\n{WORK}")
+            before = attributes_in(mount / name)
         mount.run("sync .")
         for whose, viewer in (("another", other), ("the same", mount)):
             after = attributes_in(viewer / name)
             check_equal(sorted(after), sorted(before), "the names")
             for path, attributes in before.items():
                 check_equal(after[path], attributes, f"{name}/{path} on {whose} mount")
-    check(counter(cluster, "batches") > 0, "nothing was queued")
 
 
 def make_and_find(t, directories, files, *options):
