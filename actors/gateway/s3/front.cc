@@ -107,6 +107,9 @@ Xml sts_error(const std::string& name, const std::string& text) {
   return xml;
 }
 
+// A proxy may pass on only the first 4 KiB of an answer that comes before the request's body ends.
+constexpr size_t kResourceBytesMax = 3 << 10;
+
 HttpResponse error_as_xml(const Call& call, const Error& error, const std::string& id) {
   const HttpRequest& request = call.request;
   const std::string name = error_name(error);
@@ -115,7 +118,9 @@ HttpResponse error_as_xml(const Call& call, const Error& error, const std::strin
       text.begin(), text.end(), [](unsigned char c) { return c < ' '; }, '?');
   if (name == "KeyConflict") text += "; keys are files, so a and a/b cannot both exist";
   Xml xml("Error");
-  xml.add("Code", name).add("Message", text).add("Resource", encoded_path(request.path));
+  xml.add("Code", name).add("Message", text);
+  const std::string resource = encoded_path(request.path);
+  if (resource.size() <= kResourceBytesMax) xml.add("Resource", resource);
   for (const auto& [cause, value] : error.cause) {
     if (cause.starts_with(kElementCause)) xml.add(cause.c_str() + kElementCause.size(), value);
   }
