@@ -130,7 +130,7 @@ Task<Result<Part>> BlockReader::round_of_copies(BlockRange range, RacePointer ra
 }
 
 // Live ones first, of those the complete ones, of those the members that stay, then the one asked
-// for, then the least busy. Replicas of equal merit take turns
+// for, then the least busy, then the node of this process. Replicas of equal merit take turns
 // each time the layout repeats: a block's parts come from one disk in order as long as that keeps
 // up, and the layout has spread the first members already.
 std::vector<GroupMember> BlockReader::order_of(const BlockRange& range) const {
@@ -141,6 +141,10 @@ std::vector<GroupMember> BlockReader::order_of(const BlockRange& range) const {
   if (members.empty()) return {};
   const size_t turn = range.block / layout_.groups.size() % members.size();
   std::rotate(members.begin(), members.begin() + static_cast<std::ptrdiff_t>(turn), members.end());
+  // A link within the process has no round trip, and its parts pass no socket.
+  std::ranges::stable_partition(members, [this](const GroupMember& member) {
+    return transfer_.bench.bus.line(member.endpoint).round_trip == Duration::zero();
+  });
   const auto merit = [&](const GroupMember& member) {
     const auto asked = asked_.find(member.node);
     const uint32_t busy = asked == asked_.end() ? 0 : asked->second;

@@ -57,6 +57,14 @@ TEST_SUITE("client") {
     CHECK(!sink->finished());
   }
 
+  TEST_CASE("the node of the same process serves what it has") {
+    Stored cluster(4 * kMiB, 2, 2);
+    cluster.bus.lines[cluster.link_of(1)].round_trip = std::chrono::microseconds(30);
+    CHECK(cluster.get() == cluster.bytes);
+    CHECK(cluster.nodes[1].reads == 0);
+    CHECK(cluster.nodes[2].reads == 4);
+  }
+
   TEST_CASE("the node asked for serves all it has") {
     Stored cluster(8 * kMiB, 2, 2);
     TransferOptions options;
