@@ -417,9 +417,10 @@ Result<void> read_range(Disk& disk, ReadJob& job) {
   return {};
 }
 
-// Up to this size, the copy and its check cost less than the way to the pool and back.
+// The copy and its check cost less than the way to the pool and back. A part that the page cache
+// lacks fails at once, so the actor never waits for the disk.
 bool read_range_from_cache(Disk& disk, ReadJob& job) {
-  if (job.length > 2 * kChunkBytes || job.file == nullptr || job.table == nullptr) return false;
+  if (job.direct || job.file == nullptr || job.table == nullptr) return false;
   ReadJob attempt = job;
   attempt.only_cached = true;
   if (!read_range(disk, attempt)) return false;

@@ -78,15 +78,18 @@ TEST_SUITE("storage") {
     CHECK(*open_tail({1, 0, 0}, {}, 10'000, 7, tail.data()) == table);
   }
 
-  TEST_CASE("a small read from the page cache needs no job, and a job judges damage") {
+  TEST_CASE("a read from the page cache needs no job, and a job judges damage") {
     StoreWithKnownPages store;
     store.disk.caches_all = true;
     const size_t jobs = store.bus->jobs_begun;
     CHECK(store.reads(0, 2 * kChunkBytes));
     CHECK(store.reads(kChunkBytes + 5, 100));
-    CHECK(store.bus->jobs_begun == jobs);
     CHECK(store.reads(0, 2 * kChunkBytes + 1));
+    CHECK(store.bus->jobs_begun == jobs);
+    store.disk.caches_all = false;
+    CHECK(store.reads(0, 100));
     CHECK(store.bus->jobs_begun == jobs + 1);
+    store.disk.caches_all = true;
     store.flip(7);
     CHECK_FALSE(store.reads(0, 100));
     CHECK(store.events == std::vector<std::string>{"block-corrupt"});
