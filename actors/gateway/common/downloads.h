@@ -24,8 +24,8 @@ class Downloads {
   // The windows of all actors together, unless there are too many for the smallest ones.
   static constexpr uint64_t kWindowsBytes = 16 << 20;
   static constexpr uint64_t kWindowBytesMin = 256 << 10;
-  static constexpr uint64_t kWindowBytesMax = 8 << 20;
-  static constexpr size_t kAheadMax = 16;  // downloads that may read ahead
+  static constexpr uint64_t kWindowBytesMax = 4 << 20;  // more would leave the processor's cache
+  static constexpr size_t kAheadMax = 16;               // downloads that may read ahead
 
   // A download counts as long as this lives.
   class UnderWay {
