@@ -101,8 +101,9 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/client/", Words{"messages/", "actors/client/"} + kSeams + kShared, {}},
     {"actors/client/sheets/sheet.", {"messages/", "actors/client/sheets/"}, {"csv"}},
     {"actors/gateway/",
-     Words{"messages/", "actors/gateway/", "actors/client/", "broker/watching.h"} + kSeams +
-         kShared,
+     Words{"messages/", "actors/gateway/", "actors/client/", "broker/local_line.h",
+           "broker/watching.h"} +
+         kSeams + kShared,
      {}},
     {"actors/gateway/http/http_",
      Words{"messages/", "actors/gateway/", "actors/common/libcurl.h", "broker/watching.h"} + kSeams,

@@ -15,6 +15,7 @@
 #include <optional>
 #include <utility>
 
+#include "broker/local_line.h"
 #include "broker/log.h"
 #include "broker/refusals.h"
 #include "broker/runtime/sockets.h"
@@ -165,6 +166,7 @@ void Intake::hear() {
     if (event != ZMQ_EVENT_ACCEPTED) continue;
     connection.open = true;
     ++open_;
+    send_unpaced_if_local(static_cast<int>(descriptor));
     // Told of what arrives, once for whatever came since it was asked for.
     add_to(epoll_, static_cast<int>(descriptor), EPOLLIN | EPOLLET);
   }

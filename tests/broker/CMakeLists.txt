@@ -8,6 +8,7 @@ dfs_test_suite(broker
   config_test.cc
   head_follower_test.cc
   keys_test.cc
+  local_line_test.cc
   quantities_test.cc
   refusals_test.cc
   router_doors_test.cc

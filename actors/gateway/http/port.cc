@@ -9,6 +9,8 @@
 #include <cstring>
 #include <numeric>
 
+#include "broker/local_line.h"
+
 namespace dfs::gateway {
 
 namespace {
@@ -132,6 +134,7 @@ bool HttpPort::accept_one() {
   const int accepted = ::accept4(socket_, reinterpret_cast<sockaddr*>(&address), &size,
                                  SOCK_NONBLOCK | SOCK_CLOEXEC);
   if (accepted < 0) return false;
+  send_unpaced_if_local(accepted);
   const auto actor =
       static_cast<size_t>(std::min_element(open_->begin(), open_->end()) - open_->begin());
   auto seat = std::make_shared<const Seat>(open_, actor, traffic_);
