@@ -16,7 +16,7 @@ namespace dfs::gateway {
 
 class Front {
  public:
-  static constexpr int64_t kUploadBytesMax = 80ull << 20;  // that all uploads together may hold
+  static constexpr int64_t kUploadBytesMax = 104ull << 20;  // that all uploads together may hold
 
   Front(Bus& bus, Crew& crew, ReadConsole read_console, bool spreads_reads,
         std::string buckets_root);

@@ -19,8 +19,11 @@ inline Task<std::shared_ptr<TransferMemory::Share>> take_upload_memory(TransferM
                      kBlocksHeld * kBlockBytesDefault + kBodyBytes);
 }
 
+// Larger blocks have whole rows of the usual codes. A reader must join the cells of a short row.
 inline uint64_t block_bytes_in(const TransferMemory::Share& share) {
-  return (share.bytes() - kBodyBytes) / kBlocksHeld / kPartBytes * kPartBytes;
+  constexpr uint64_t kRowBytes = 4 * uint64_t{kPartBytes};
+  const uint64_t most = (share.bytes() - kBodyBytes) / kBlocksHeld;
+  return most - most % (most < kRowBytes ? kPartBytes : kRowBytes);
 }
 
 }  // namespace dfs::gateway

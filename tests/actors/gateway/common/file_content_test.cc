@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/gateway/common/upload_memory.h"
 #include "tests/broker/fake_bus.h"
 
 namespace dfs::gateway {
@@ -46,6 +47,13 @@ class HeldWindows : public WindowedContent {
 };
 
 TEST_SUITE("gateway") {
+  TEST_CASE("the blocks of an upload fit its memory, and have whole rows if they can") {
+    TransferMemory memory(0);
+    for (const auto& [share, block] : {std::pair(5, 1), {11, 3}, {14, 4}, {25, 4}, {26, 8}}) {
+      CHECK(block_bytes_in({memory, share * int64_t{kPartBytes}}) == block * uint64_t{kPartBytes});
+    }
+  }
+
   TEST_CASE("a download gives each part away when it is its turn, in the memory that it came in") {
     FakeBus bus;
     AllDownloads all(0);
