@@ -90,7 +90,8 @@ class Works:
             site.ctl("pool", "create", pool, *flags)
             site.ctl("mkdir", f"/{pool}")
             self.ada.ctl("bucket", "create", "--object-lock", pool)
-            site.ctl("setattr", "--pool", pool, f"/{pool}", f"/s3/{pool}")
+            for path in (f"/{pool}", f"/s3/{pool}"):
+                site.ctl("setattr", "--pool", pool, path)
 
     def do(self, pool):
         site, mount = self.site, Mount(self.site, path=f"/{pool}")
