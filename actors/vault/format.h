@@ -42,9 +42,10 @@ struct Point {
   uint64_t incarnation = 0;
   AppliedRow at = {};
   Chain chain = {};
-  HeadKeys keys = {};       // so a kit outlives a change of the cluster's keys
-  uint64_t unreadable = 0;  // objects that it lacks even so
-  DFS_FIELDS(incarnation, at, chain, keys, unreadable)
+  HeadKeys keys = {};                     // so a kit outlives a change of the cluster's keys
+  uint64_t unreadable = 0;                // objects that it lacks even so
+  std::vector<std::string> brokers = {};  // of the heads; a restore asks whether they still run
+  DFS_FIELDS(incarnation, at, chain, keys, unreadable, brokers)
 };
 
 }  // namespace dfs::vault

@@ -56,15 +56,15 @@ Result<FoundPoint> PointReader::find(int64_t until_ms) {
 
 Error PointReader::with_advice(Error error, uint64_t writer, LogIndex before) const {
   if (!is_bad_key(error.code)) return error;
-  error.code = Code::corrupt;
+  return {Code::corrupt, error.text + "; repair the bucket" + way_back(writer, before)};
+}
+
+std::string PointReader::way_back(uint64_t writer, LogIndex before) const {
   for (auto name = points_.rbegin(); name != points_.rend(); ++name) {
     if (std::tie(name->writer, name->index) >= std::tie(writer, before)) continue;
-    error.text += "; repair the bucket, or go back to an earlier point with --at " +
-                  moment_text(name->time_ms);
-    return error;
+    return ", or go back to an earlier point with --at " + moment_text(name->time_ms);
   }
-  error.text += "; no earlier point does without it, so repair the bucket";
-  return error;
+  return "";
 }
 
 Result<void> PointReader::unpack_base(const Chain& chain, std::string_view secret, Disk& disk,
@@ -106,7 +106,8 @@ Result<void> PointReader::load(const Point& point, std::string_view secret, Repl
   if (reached.index == point.at.index && reached.hash == point.at.hash) return {};
   return Error{Code::conflict, "at log entry " + std::to_string(point.at.index) +
                                    ", the table differs from that of the heads; restore with the "
-                                   "version of dfsd that wrote the vault, or a newer one"};
+                                   "version of dfsd that wrote the vault" +
+                                   way_back(chain.writer, chain.base + 1)};
 }
 
 }  // namespace dfs::vault

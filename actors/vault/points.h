@@ -51,6 +51,7 @@ class PointReader {
   Result<void> unpack_base(const Chain& chain, std::string_view secret, Disk& disk,
                            const std::string& directory);
   Error with_advice(Error error, uint64_t writer, LogIndex before) const;
+  std::string way_back(uint64_t writer, LogIndex before) const;
 
   Store& store_;
   const std::function<void(Duration, const Error&)> pause_;

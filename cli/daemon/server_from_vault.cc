@@ -9,6 +9,8 @@
 #include "cli/daemon/head_disk.h"
 #include "cli/daemon/s3_bucket.h"
 #include "cli/daemon/server_options.h"
+#include "cli/local/broker_doors.h"
+#include "cli/local/introduction.h"
 #include "cli/local/kit_file.h"
 #include "cli/parsing/moment.h"
 #include "cli/parsing/time_text.h"
@@ -20,6 +22,8 @@ namespace dfs::cli {
 namespace {
 
 constexpr size_t kHeadUuidBytes = 16;
+constexpr Duration kFormerHeadAccepts = std::chrono::seconds(1);
+constexpr Duration kFormerHeadAnswers = std::chrono::seconds(3);
 
 void wait_for_bucket(Duration pause, const Error& why) {
   if (pause >= std::chrono::seconds(1)) std::cout << why.text << "; trying again" << std::endl;
@@ -61,6 +65,20 @@ Result<bool> must_load(const ServerPlan& plan) {
                                   " already; --from-vault needs empty data directories"};
 }
 
+// A forgotten --rehearse would end the backup of a healthy cluster.
+Result<void> check_cluster_is_gone(VaultSource& source) {
+  const bool is_newest = source.order.until_ms == INT64_MAX;
+  const Result<vault::FoundPoint> newest = is_newest ? source.found : source.reader.find(INT64_MAX);
+  const vault::Point& point = (newest ? *newest : source.found).point;
+  if (!any_accepts(point.brokers, kFormerHeadAccepts)) return {};
+  const Result<ClusterCard> card =
+      describe_cluster({point.brokers, point.keys.cluster_keys}, {}, kFormerHeadAnswers);
+  if (!card || card->cluster != source.order.kit.cluster) return {};
+  return {Code::usage, "the cluster of this vault still runs, at " + comma_list(card->brokers) +
+                           ". A restore would take its vault away. For a drill, give --rehearse; "
+                           "else stop its servers first"};
+}
+
 std::string restored_text(const VaultSource& source) {
   const std::string state = "the state of " + human_time(source.found.name.time_ms) + " from " +
                             source.store.address() + ".\n";
@@ -98,6 +116,7 @@ Result<void> plan_from_vault(ServerPlan& plan) {
     Result<vault::FoundPoint> found = plan.vault->reader.find(plan.vault->order.until_ms);
     if (found.code() == Code::denied) found.error().text += "; --vault-key-file takes another key";
     DFS_VALUE(plan.vault->found, std::move(found));
+    if (!plan.vault->order.rehearses) DFS_CHECK(check_cluster_is_gone(*plan.vault));
     state.card = {};
     state.from_vault = state.invites_itself = state.is_alone = true;
     state.rehearses = plan.vault->order.rehearses;

@@ -174,7 +174,9 @@ def a_rehearsal_only_reads_a_vault_and_a_restore_takes_it_over_and_prunes(t):
     check_equal(drill.status()["vault"]["away_objects"], 1, "the objects that nobody has read")
     check_equal({each.method for each in own_line.take()}, {"GET"}, "the requests of a rehearsal")
 
-    restored = Site(t).restore(site.password, *vault.restoring)
+    check_says(Site(t).refusal(*vault.restoring, wanted=2), "still runs")
+    with site.servers[0].paused():
+        restored = Site(t).restore(site.password, *vault.restoring)
     site.ctl("mkdir", "/too-late")
     wait_until(lambda: "has taken the vault" in site.status()["reason"], "the former one stops")
     site.ctl("vault", "prune", wanted=5)

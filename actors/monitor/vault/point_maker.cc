@@ -91,6 +91,7 @@ Task<Result<bool>> PointMaker::begin_pass(const OpenVault* open, JobGate* gate) 
                {head_.cluster.incarnation(), at, {}, head_.settings.head_keys},
                {at.index},
                head_.bus.now() + std::chrono::milliseconds(open->settings.patience_ms)};
+  for (const Member& each : replica.members().members) pass_->point.brokers.push_back(each.broker);
   DFS_AWAIT_VALUE(pass_->point.chain, world_.table.send(open, base, at.index, gate));
   co_return true;
 }
@@ -99,9 +100,9 @@ Task<Result<bool>> PointMaker::begin_pass(const OpenVault* open, JobGate* gate) 
 Task<Result<void>> PointMaker::write_point(const OpenVault* open) {
   const ObjectSender::Pass& objects = pass_->objects;
   const Instant now = head_.bus.now();
-  if (objects.unreadable == 0) {
+  if (objects.unreadable <= open->row.unreadable) {
     unreadable_since_.reset();
-  } else if (open->row.unreadable == 0) {
+  } else {
     if (!unreadable_since_) unreadable_since_ = now;
     if (now - *unreadable_since_ < head_.settings.vault.unreadable_patience) {
       co_return Error{Code::unavailable, objects.trouble};
@@ -114,6 +115,7 @@ Task<Result<void>> PointMaker::write_point(const OpenVault* open) {
   const NotePoint written{open->settings.token, pass_->name, objects.unreadable};
   DFS_AWAIT_OK(apply_command(head_, written));
   trouble_ = objects.trouble;
+  unreadable_since_.reset();
   pass_.reset();
   co_return Result<void>();
 }

@@ -41,6 +41,8 @@ Task<Result<void>> TableCheck::prune_points() {
   }
   const int64_t old_ms = replica.steady_ms(kClockStepsIgnored) -
                          static_cast<int64_t>(inspection_.open.settings.keep_ms);
+  // After a late restore all points are old, and the newest one may be the work of an attacker.
+  if (old_ms < inspection_.open.settings.begun_ms) co_return Result<void>();
   NameCursor names(inspection_, vault::kPoints);
   VaultPoint newest_old;
   for (bool goes_on = true; goes_on && inspection_.deletes();) {

@@ -67,6 +67,9 @@ int set_pool(Context& context, const PoolOptions& options) {
     const auto chosen = context.session().run<VaultChanged>(
         [&](Client& client) { return ask_monitor(client, choice); });
     if (!chosen) return context.fail(request.name, chosen.error());
+    if (choice.left_out) {
+      context.say("mv and cp leave content in this pool; dfsctl pool move gets it into the vault");
+    }
   }
   if (context.json()) {
     JsonLine line;
