@@ -20,7 +20,7 @@ tests=(
   python3-fsspec python3-pip python3-setuptools python3-wheel lintian
   iproute2 man-db patch rsync acl wget curl xfsprogs btrfs-progs tshark clang libclang-rt-14-dev
   prometheus flake8 mypy shellcheck clang-tidy clang-format lld git zstd
-  openssl attr fio samba smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
+  openssl attr fio samba samba-vfs-modules smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
   awscli s3cmd rclone restic python3-boto3 litmus cadaver davfs2 unzip systemd zsh fish
   openjdk-17-jdk-headless
   socat nginx caddy slapd ldap-utils user-mode-linux busybox-static e2fsprogs

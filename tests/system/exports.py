@@ -1,4 +1,5 @@
 """Samba and NFS-Ganesha over a mount, with the settings of deploy/manual/use/exports.md."""
+import glob
 import os
 import re
 import shutil
@@ -52,6 +53,8 @@ def check_files(t, other):
 @test
 @shows("deploy/manual/use/exports.md")
 def samba_exports_a_mount(t):
+    if not glob.glob("/usr/lib/*/samba/vfs/shadow_copy2.so"):
+        raise Skipped("needs samba-vfs-modules")
     server, other = exported(t, "smbd", "smbclient")
     places = "".join(f"{name} = /run\n" for name in (
         "private dir", "lock directory", "state directory", "cache directory", "ncalrpc dir"))

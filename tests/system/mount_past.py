@@ -154,7 +154,8 @@ def a_user_schedules_snapshots_and_finds_them_in_a_mount(t):
 
     client.put(b"new", "/home/ada/notes")
     client.create_snapshot("a/b", "/home/ada")
-    for ticket in "ticket=@" + ada.ticket_file(), token_for_others(cluster, "--below", "/home/ada"):
+    own = write_bytes(t.path("token"), ada.ctl("token", "create").out.encode())
+    for ticket in f"ticket=@{own}", token_for_others(cluster, "--below", "/home/ada"):
         mount = Mount(cluster, ticket, path="/home/ada")
         check_equal(mount.run("cat .snapshots/auto-*/notes .snapshots/entry:*/notes").out[-6:],
                     "oldnew", "the two versions")

@@ -8,7 +8,7 @@ import urllib.error
 import urllib.request
 
 from loop_servers import LoopServers
-from marks import mostly_waits, shows
+from marks import mostly_waits, separate_daemons, shows
 from mounting import Mount, need_fuse
 from support import (MIB, Run, Skipped, check, check_equal, make_bytes, read_bytes, status_field,
                      test, wait_until, write_bytes)
@@ -39,6 +39,7 @@ def check_libraries(t, mount):
 
 
 @test
+@separate_daemons
 def a_volume_has_a_token_a_quota_a_clone_and_a_small_mount(t):
     need_fuse()
     cluster = t.cluster(storages=1, replicas=1)
@@ -64,10 +65,10 @@ def a_volume_has_a_token_a_quota_a_clone_and_a_small_mount(t):
     wait_until(lambda: cluster.begin(*driver, "ls", "/volumes").wait() == 5, "the end of the token")
 
     known = os.stat(mount / "sub/path").st_ino
-    cluster.freeze("server-1")
+    cluster.freeze("head-1")
     time.sleep(1.5)  # the kernel forgets names and attributes
     check_equal(mount.run("stat -c %i sub/path", seconds=60).out, f"{known}\n", "the last answer")
-    cluster.thaw("server-1")
+    cluster.thaw("head-1")
 
 
 def settled(cluster, number):
