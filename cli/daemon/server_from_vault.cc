@@ -1,5 +1,6 @@
 #include "cli/daemon/server_from_vault.h"
 
+#include <csignal>
 #include <iostream>
 #include <thread>
 
@@ -98,6 +99,22 @@ std::string restored_text(const VaultSource& source) {
          "Add further machines with an invitation of dfsctl cluster invite.\n";
 }
 
+Result<void> load_head(const ServerPlan& plan, VaultSource& source) {
+  const VaultKit& kit = source.order.kit;
+  const DaemonOptions head = head_options(plan.options, plan.home.path());
+  MonitorSettings settings = head.monitor;
+  settings.directory = head.data;
+  DFS_VALUE(const DataDirectory data, open_head_directory(head, settings.replica));
+  const Member member{0, announced(head, raft_endpoint(head)), announced(head, head.listen),
+                      to_hex(secure_random(kHeadUuidBytes))};
+  const VaultRestore order{
+      kit.place, kit.key,   kit.cluster,   kit.sealing_secret.bytes, source.order.rehearses,
+      member,    wall_ms(), secure_random, machinery_of(settings)};
+  DFS_CHECK(restore_from_vault(order, source.store, source.reader, source.found, *data.disk,
+                               *data.table));
+  return {};
+}
+
 }  // namespace
 
 VaultSource::VaultSource(VaultOrder its_order)
@@ -136,21 +153,20 @@ Result<void> plan_from_vault(ServerPlan& plan) {
 Result<void> load_from_vault(ServerPlan& plan) {
   if (!plan.vault) return {};
   VaultSource& source = *plan.vault;
-  const VaultKit& kit = source.order.kit;
   const vault::Chain& chain = source.found.point.chain;
   std::cout << "loading the point of " << human_time(source.found.name.time_ms) << ", "
             << human_bytes(chain.base_bytes + chain.piece_bytes) << std::endl;
-  const DaemonOptions head = head_options(plan.options, plan.home.path());
-  MonitorSettings settings = head.monitor;
-  settings.directory = head.data;
-  DFS_VALUE(const DataDirectory data, open_head_directory(head, settings.replica));
-  const Member member{0, announced(head, raft_endpoint(head)), announced(head, head.listen),
-                      to_hex(secure_random(kHeadUuidBytes))};
-  const VaultRestore order{
-      kit.place, kit.key,   kit.cluster,   kit.sealing_secret.bytes, source.order.rehearses,
-      member,    wall_ms(), secure_random, machinery_of(settings)};
-  DFS_CHECK(restore_from_vault(order, source.store, source.reader, source.found, *data.disk,
-                               *data.table));
+  // RocksDB keeps the threads that it starts, and those must leave the signals to the server. This
+  // thread still takes them, so Ctrl-C ends a long load.
+  Result<void> loaded;
+  std::thread([&] {
+    sigset_t signals;
+    sigemptyset(&signals);
+    for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&signals, number);
+    pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    loaded = load_head(plan, source);
+  }).join();
+  DFS_CHECK(loaded);
   plan.welcome = restored_text(source);
   plan.vault.reset();
   plan.state.awaits_vault = false;

@@ -20,7 +20,7 @@ std::string objects_text(uint64_t objects, uint64_t bytes) {
 std::string vault_lag_text(const VaultStatus& vault) {
   if (vault.role == kVaultRehearsal) return "this cluster is a rehearsal, and only reads it";
   if (vault.role == kVaultReplaced) return "another cluster has taken it over";
-  if (vault.current) return "up to date";
+  if (vault.point_index != 0 && vault.age_ms == 0) return "up to date";
   const std::string age = human_duration(std::chrono::milliseconds(vault.age_ms));
   return vault.point_index == 0 ? "no point yet, after " + age : age + " behind";
 }

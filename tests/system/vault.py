@@ -93,6 +93,9 @@ class Works:
             for path in (f"/{pool}", f"/s3/{pool}"):
                 site.ctl("setattr", "--pool", pool, path)
 
+    def s3_in(self, site):
+        return S3(site.s3_url(), self.s3.access_key, self.s3.secret)
+
     def do(self, pool):
         site, mount = self.site, Mount(self.site, path=f"/{pool}")
         site.ctl("put", "-r", self.t.path("files"), f"/{pool}/")
@@ -106,7 +109,7 @@ class Works:
         site.ctl("snapshot", "create", pool, f"/{pool}")
         mount.run("rm files/f0004 copies/f0004")  # only the snapshot has them
         mount.end()
-        s3 = self.s3.another()
+        s3 = self.s3_in(site)
         for seed in (1, 2):
             content = make_bytes(50_000, seed)
             version = put_locked(s3, f"/{pool}/key", content, "COMPLIANCE")
@@ -119,7 +122,7 @@ class Works:
         ada.ctl("ls", "/copied/copies")
         ada.ctl("cat", "/copied/hard", wanted=5)
         site.ctl("--ticket", f"@{self.token}", "ls", "/home/ada")
-        s3 = S3(site.s3_url(), self.s3.access_key, self.s3.secret)
+        s3 = self.s3_in(site)
         for (pool, version), content in self.versions.items():
             s3.check_content(f"/{pool}/key", content, query={"versionId": version})
             s3.delete(f"/{pool}/key", "403 AccessDenied", query={"versionId": version})
@@ -225,12 +228,13 @@ def the_vault_gets_only_what_has_changed_in_few_requests(t):
         check_equal(content_in(cost_of("cp", "-r", "/many", f"/copy-{copy}")), 0, "after cp")
 
     # The copies may have made the pieces larger than the base. Then this point has a new one.
-    cost_of("mkdir", "/elsewhere")
-    passed = cost_of("put", t.source(MIB), "/many/f0001")
-    check(MIB <= content_in(passed) <= sum(each.size for each in passed) < MIB + 32 * 1024, passed)
+    cost_of("put", t.source(2 * MIB, 1), "/many/large")
+    passed = cost_of("put", t.source(2 * MIB, 2), "/many/large")
+    check(0 < sum(each.size for each in passed) - content_in(passed) < 32 * 1024, passed)
+    check(0 < content_in(passed) < 2 * MIB + 1024, passed)
     check_equal(content_in(cost_of("mv", "/many", "/elsewhere")), 0, "the content after mv")
     site.ctl("pool", "create", "cold", "--replicas", "1")
-    moved = cost_of("pool", "move", "--to", "cold", "--wait", "/")
+    moved = cost_of("pool", "move", "--to", "cold", "--wait", "/elsewhere/large")
     check_equal(content_in(moved), 0, "the content after a move between pools")
     applied = site.status()["applied"]
     time.sleep(3)  # the time of three points

@@ -40,7 +40,7 @@ def wrong_input_makes_no_vault(t, site, vault):
             ({"key_file": key_file(t, "own", own.access_key, own.secret)}, 1, "somewhere else"),
             ({"passphrase_file": short}, 1, "at least 8 characters"),
             ({"kit": short}, 1, "is no kit of this vault"),
-            ({"kit": f"{site.directory}/data/server-1/kit"}, 2, "lost with the cluster"),
+            ({"kit": f"{site.directory}/data/server-1/kit"}, 1, "lost with the cluster"),
             ({"keep": "0s"}, 2, "between 1s and 100 years")):
         check_says(vault.add(site, wanted, **changed).err, words)
         check_equal(site.status()["vault"]["role"], "", f"the vault after {changed}")
@@ -51,7 +51,7 @@ def wrong_input_restores_nothing(t, vault):
     wrong = write_bytes(t.path("wrong-passphrase"), b"another passphrase")
     cut = write_bytes(t.path("cut.kit"), read_bytes(vault.kit)[:-150])
     for flags, wanted, words in (
-            (("--from-vault", wrong, *passphrase), 1, "this is no kit"),
+            (("--from-vault", wrong, *passphrase), 2, "this is no kit"),
             (("--from-vault", cut, *passphrase), 6, "damaged or cut off"),
             (("--from-vault", vault.kit, "--passphrase-file", wrong), 5, "does not open this kit"),
             (("--from-vault", vault.kit), 2, "give --passphrase-file"),

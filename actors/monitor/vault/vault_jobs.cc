@@ -71,6 +71,9 @@ void VaultJobs::applied(const Command& command) {
       [[fallthrough]];
     case Type::NoteLost:
       return runner_->wake(job::kFetch, Fetcher::kContent);
+    case Type::NotePoint:
+      writer_.lag().stop();
+      return writer_.lag().begin();
     case Type::RegisterNode:
       runner_->wake(job::kFetch, Fetcher::kContent);
       [[fallthrough]];
@@ -129,7 +132,7 @@ Result<VaultStatus> VaultJobs::status_of(Rows& rows, const std::optional<VaultRo
   status.bytes_per_second = connection_.bytes_per_second();
   status.trouble = fetcher_.trouble();
   if (!writes) return status;
-  status.age_ms = writer_.lag().age_ms();
+  if (writer_.lag().has_change_after(row->point.index)) status.age_ms = writer_.lag().age_ms();
   status.current = row->point.index >= row->revised && connection_.has_claim(*row) &&
                    writer_.lag().has_seen_all_after(row->point.index);
   status.backlog_objects = row->queued.objects;
