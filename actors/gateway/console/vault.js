@@ -35,6 +35,7 @@ function set_up(stem, again) {
     if (kit.size > kit_bytes_max) throw new Error(t("vault_no_kit"));
     await put(address("vault"), { kit: await kit.text(), passphrase, keep_ms: days * day_ms });
     toast(t("vault_begun"));
+    scrollTo(0, 0);  // the card shrinks
     again();
   }
   const needed = { required: true };
@@ -96,5 +97,6 @@ export function vault_card(vault, stem, again) {
         has_vault ? vault_lag(vault) : t("vault_none"))),
     h("p", {}, t("vault_text")),
     has_vault ? state_of(vault, again)
-      : h("details", {}, h("summary", {}, t("vault_set_up")), set_up(stem, again)));
+      : h("details", {}, h("summary", {}, t("vault_set_up")),
+        h("div", { class: "rows" }, set_up(stem, again))));
 }
