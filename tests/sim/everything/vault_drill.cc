@@ -3,6 +3,7 @@
 #include "actors/client/ask.h"
 #include "actors/monitor/monitor_machine.h"
 #include "actors/monitor/vault/restore.h"
+#include "messages/encoding/hex.h"
 
 namespace dfs::sim::everything {
 
@@ -98,7 +99,7 @@ Result<int64_t> VaultDrill::restore(const std::string& cluster, size_t nodes, in
     return bytes;
   };
   const Member member{0, head.settings().listen, machines.brokers().front()->settings().listen,
-                      "restored-" + std::to_string(stage_.world.random().next())};
+                      to_hex(random(16))};
   const VaultRestore order{kSimPlace,
                            kSimKey,
                            cluster,
