@@ -41,7 +41,7 @@ def a_vault_is_made_rehearsed_and_restored_as_the_manual_says(t):
         "https://s3.example.org": f"http://{far.address}:9000", "bucket.key": key,
         "/safe/zdfs.kit": kit}))
     first.begin(*add, *passphrase).finish()
-    check("up to date" in first.begin(*wait).finish().out, "the vault is not up to date")
+    check("size      1 object" in first.begin(*wait).finish().out, "the vault lacks the file")
     check_equal(os.stat(kit).st_mode & 0o777, 0o600, "the mode of the kit")
     for host, block in ((drill, "vault-rehearse"), (fresh, "vault-restore")):
         start, log_in, *rest = map(shlex.split, manual_block("operate/backup.md", block, **{

@@ -108,7 +108,7 @@ def an_absent_vault_delays_nothing_fills_no_disk_and_spoils_the_health(t):
                    "the node deletes the blocks", 120)
     vault.line.fault = works
     await_vault(site)
-    check_equal(site.status()["health"], "ok", "the health with the bucket")
+    wait_until(lambda: site.status()["health"] == "ok", "a good health")
     check_equal(vault.keys("objects/"), [], "the content that no point needs")
     log_in_administrator(site).api("DELETE", "vault")
     site.ctl("vault", "status", wanted=3)

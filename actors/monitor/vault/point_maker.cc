@@ -54,6 +54,7 @@ Task<Result<bool>> PointMaker::advance(const OpenVault* open, JobGate* gate) {
 
 bool PointMaker::is_due(const OpenVault& open) const {
   const VaultPoint& last = open.row.point;
+  if (last.writer != open.row.writer) return true;
   const int64_t since_ms = head_.replica.time_ms() - last.time_ms;
   if (since_ms >= 0 && static_cast<uint64_t>(since_ms) < open.settings.every_ms) return false;
   return last.index < open.row.revised || open.row.unreadable > 0 ||
