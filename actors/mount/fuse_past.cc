@@ -3,6 +3,7 @@
 
 #include "actors/mount/fuse_call.h"
 #include "actors/mount/status/mount_status.h"
+#include "actors/mount/status/mounted_moment.h"
 
 namespace dfs::mount {
 
@@ -75,6 +76,8 @@ Answered read_past_directory(FuseCall call, size_t size, off_t position, fuse_fi
 }
 
 Answered get_past_xattr(FuseCall call, std::string name, size_t size) {
+  if (name == kMomentXattr)
+    co_return call.answer_value(encode(call.system.common().settings.at), size);
   DFS_AWAIT_VALUE(const std::string value, call.device.past.get_xattr(call.who(), call.node, name));
   co_return call.answer_value(value, size);
 }

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iostream>
 
+#include "actors/mount/status/mounted_moment.h"
 #include "broker/log.h"
 #include "broker/runtime/process.h"
 #include "cli/command_line.h"
@@ -106,17 +107,19 @@ std::optional<LocalMount> mount_behind(const std::string& directory) {
   return error ? std::nullopt : mount_at(real);
 }
 
-// True if the same path is mounted there already, as when `mount -a` runs twice.
+// True if the same path and moment are mounted there already, as when `mount -a` runs twice.
 Result<bool> check_places(const std::vector<std::string>& places, mount::MountSettings& settings) {
   DFS_VALUE(settings.path, normal_path(path_of_source(places[0])));
   std::error_code error;
   if (const auto mounted = mount_behind(places[1])) {
     (void)fs::space(mounted->directory, error);
-    if (!error && mounted->path == settings.path && settings.at.is_now()) return true;
-    return Error{Code::exists, mounted->directory +
-                                   (error ? " has a mount whose process has ended"
-                                          : " has a mount of " + mounted->path) +
-                                   "; run dfsctl umount first"};
+    const Moment at = mount::mounted_moment(mounted->directory);
+    if (!error && mounted->path == settings.path && at == settings.at) return true;
+    return Error{
+        Code::exists,
+        mounted->directory +
+            (error ? " has a mount whose process has ended" : " has a mount of " + mounted->path) +
+            (at.is_now() ? "" : " in the past") + "; run dfsctl umount first"};
   }
   settings.directory = fs::canonical(places[1], error);
   if (error || !fs::is_directory(settings.directory, error)) {

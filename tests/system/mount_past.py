@@ -122,6 +122,9 @@ def a_mount_shows_snapshots_and_moments(t):
     whole = Mount(cluster, flags=("--at", str(entry)))
     check_content(t, whole, whole / "p", listed)
     check_takeover(whole, whole / "p")
+    check_equal(whole.listed()["at"]["index"], entry, "the moment in the list of mounts")
+    cluster.ctl("mount", "--at", str(entry), "/", whole.directory)
+    cluster.ctl("mount", "/", whole.directory, wanted=1)
     check_backup_program(t, cluster)
     for flags, status in (("--at", "sunday"), 3), (("--at", "monday", "-o", "write-back"), 2):
         cluster.ctl("mount", "--mkdir", *flags, "/p", t.path("refused"), wanted=status)

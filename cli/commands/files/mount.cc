@@ -11,6 +11,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/list_leases.h"
 #include "actors/mount/status/mount_status.h"
+#include "actors/mount/status/mounted_moment.h"
 #include "broker/backoff.h"
 #include "broker/proc_folder.h"
 #include "cli/commands.h"
@@ -281,6 +282,12 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
                                                         : "waiting";
     JsonLine line;
     line.add("directory", mounted.directory).add("path", mounted.path).add("state", state);
+    const Moment at =
+        told && status.mount == 0 ? mount::mounted_moment(mounted.directory) : Moment();
+    if (!at.is_now()) {
+      line.raw("at", to_json(at));
+      waits += printable(mounted.directory) + ": shows the state " + shown(at) + "\n";
+    }
     if (context.json()) context.print(line.raw("status", to_json(status)).str());
     table.add({printable(mounted.directory), printable(mounted.path), state,
                std::to_string(status.open_files), human_bytes(status.uncommitted_bytes),
