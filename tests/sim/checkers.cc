@@ -110,7 +110,9 @@ Task<void> Checkers::ask_health(bool* healthy, std::string* why) {
                              static_cast<size_t>(voters) == cluster_.monitors().size() &&
                              status->heads.heads.size() == cluster_.monitors().size();
   uint32_t groups = 0;
-  for (const PoolView& pool : status->pools) groups += pool.groups * pool.code.slots();
+  for (const PoolView& pool : status->pools) {
+    if (!pool.retired) groups += pool.groups * pool.code.slots();
+  }
   *healthy = heads_healthy && static_cast<size_t>(up) == cluster_.storages_in_service() &&
              status->nodes.size() == cluster_.storages_in_service() &&
              is_well_but_for_media(*status) && status->groups_healthy == groups;

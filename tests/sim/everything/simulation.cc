@@ -217,7 +217,7 @@ class Run {
     std::vector<VaultPoint> points = drill_->watch->points();
     std::erase_if(points, [this](const VaultPoint& point) { return point.time_ms < safe_ms_; });
     const int64_t until_ms = random.chance(0.5) ? random.pick(points).time_ms : INT64_MAX;
-    const bool on_one = !stage_.scenario.nearly_full && random.chance(0.7);
+    const bool on_one = random.chance(0.7);
     const Result<int64_t> state_ms =
         drill_->restore(drill_->cluster(), on_one ? 1 : cluster_.storages().size(), until_ms);
     if (!state_ms) stage_.findings.fault("the restore fails: " + state_ms.error().describe());

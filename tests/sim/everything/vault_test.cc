@@ -318,6 +318,7 @@ TEST_SUITE("sim") {
       CHECK(drill.check({.all = true}).missing == 0);
       CHECK(bucket.count_requests("PUT") + bucket.count_requests("DELETE") == 0);
     }
+    old.stage.world.run_for(70s);  // by its own table, it could prune /a now
     Site heir(bucket, 3, 0s);
     heir.stage.world.run_for(old.stage.world.now());
     heir.restore(old.drill.cluster(), before_ms);
@@ -326,8 +327,6 @@ TEST_SUITE("sim") {
     CHECK(heir.check().deleted == 0);
     CHECK(bucket.count("points/") > points);
 
-    // By its own table, the former cluster could prune /a now.
-    old.stage.world.run_for(70s);
     bucket.requests.clear();
     CHECK(old.drill.check().code() == Code::fenced);
     old.put("/late", noise_of(4));
@@ -339,6 +338,7 @@ TEST_SUITE("sim") {
     const AddVault again{{"s3://sim/zdfs", "http://bucket.invalid"}, {"owner", {"secret"}}};
     CHECK(old.stage.await(ask_monitor(old.stage.client(), again)).code() == Code::fenced);
 
+    old.stage.world.run_for(70s);
     heir.stage.world.run_for(old.stage.world.now() - heir.stage.world.now());
     CHECK(heir.check().deleted_points >= points);
     CHECK(heir.check({.all = true}).missing == 0);
