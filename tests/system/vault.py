@@ -40,7 +40,7 @@ def a_vault_is_made_rehearsed_and_restored_as_the_manual_says(t):
     add, wait = map(shlex.split, manual_block("operate/backup.md", "vault-add", **{
         "https://s3.example.org": f"http://{far.address}:9000", "bucket.key": key,
         "/safe/zdfs.kit": kit}))
-    first.begin(*add, *passphrase).finish()
+    first.begin(*add, *passphrase, "--every", "1s").finish()
     check("size      1 object" in first.begin(*wait).finish().out, "the vault lacks the file")
     check_equal(os.stat(kit).st_mode & 0o777, 0o600, "the mode of the kit")
     for host, block in ((drill, "vault-rehearse"), (fresh, "vault-restore")):
