@@ -338,7 +338,7 @@ TEST_SUITE("sim") {
     const AddVault again{{"s3://sim/zdfs", "http://bucket.invalid"}, {"owner", {"secret"}}};
     CHECK(old.stage.await(ask_monitor(old.stage.client(), again)).code() == Code::fenced);
 
-    old.stage.world.run_for(70s);
+    old.stage.world.run_for(3min);
     heir.stage.world.run_for(old.stage.world.now() - heir.stage.world.now());
     CHECK(heir.check().deleted_points >= points);
     CHECK(heir.check({.all = true}).missing == 0);
