@@ -112,7 +112,7 @@ TEST_SUITE("monitor") {
     PastOfMount machine;
     const Ino top = machine.stat("/top")->ino;
     REQUIRE(machine.put("/outside", "linked").ok());
-    REQUIRE(machine.ask(AddName{{kRootIno, "/outside"}, {top, "second"}}).ok());
+    REQUIRE(machine.ask(AddName{{kRootIno, "/outside"}, {top, "/second"}}).ok());
     const Moment with = machine.keep("with");
     REQUIRE(machine.remove("/top/way", true) == Code::ok);
     const Moment without = machine.keep("without");

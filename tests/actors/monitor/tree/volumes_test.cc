@@ -42,17 +42,19 @@ struct Volumes : Past {
 
 // Of each step of some work in the first volume: the rows that it reads, and that it changes. Its
 // old files have seen the snapshots of all the others.
-std::vector<std::pair<size_t, size_t>> cost_beside(size_t others) {
+std::string cost_beside(size_t others) {
   Volumes machine;
   machine.add("first");
   const Ino directory = machine.make_dir("/volumes/first/d")->ino;
   REQUIRE(machine.put("/volumes/first/d/f", "old").ok());
   for (size_t i = 0; i < others; ++i) machine.add(std::to_string(i));
+  machine.time_ms = 1'800'000'000'000;  // the same for all numbers: some rows depend on ages
   machine.expire_all();
-  std::vector<std::pair<size_t, size_t>> costs;
+  std::string costs;
   const auto measure = [&](bool done) {
     REQUIRE(done);
-    costs.emplace_back(std::exchange(machine.rows_read(), 0), machine.changes);
+    costs += std::to_string(std::exchange(machine.rows_read(), 0)) + " and " +
+             std::to_string(machine.changes) + "; ";
   };
   machine.rows_read() = 0;
   measure(machine.put("/volumes/first/d/f", "new").ok());
