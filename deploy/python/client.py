@@ -105,7 +105,8 @@ class Client(SharedClient):
 
     def restore_file(self, path: str, snapshot: str, target: str | None = None) -> None:
         """Gives the file, or `target`, the content that it has in the snapshot."""
-        self.ask(COPY_FILE, **{"from": path, "to": target or path, "at": {"snapshot": snapshot}})
+        order: Fields = {"from": path, "to": target or path, "at": {"snapshot": snapshot}}
+        self.ask(COPY_FILE, **order)
 
 
 def _size_of(file: BinaryIO) -> int:
