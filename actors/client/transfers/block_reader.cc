@@ -142,7 +142,7 @@ std::vector<GroupMember> BlockReader::order_of(const BlockRange& range) const {
   const size_t turn = range.block / layout_.groups.size() % members.size();
   std::rotate(members.begin(), members.begin() + static_cast<std::ptrdiff_t>(turn), members.end());
   // A link within the process has no round trip, and its parts pass no socket.
-  std::ranges::stable_partition(members, [this](const GroupMember& member) {
+  std::stable_partition(members.begin(), members.end(), [this](const GroupMember& member) {
     return transfer_.bench.bus.line(member.endpoint).round_trip == Duration::zero();
   });
   const auto merit = [&](const GroupMember& member) {
