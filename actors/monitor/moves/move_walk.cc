@@ -119,6 +119,8 @@ Result<void> MoveWalk::visit(Rows& rows, Ino ino, FileType type, const Range& in
   if (type == FileType::directory) return visit_directory(rows, ino, in);
   if (type != FileType::file) return {};
   DFS_VALUE(auto file, rows.get<InodeRow>(keys::inode(ino)));
+  // A change through another name may count in another tree. So the next walk skips nothing.
+  if (file && file->links > 1) walked_.since_ms = walked_.before_ms = 0;
   if (file) add(ino, std::move(*file), in.pool);
   stack_.push_back({Kind::former_inodes, keys::history_of(keys::inode(ino)), in.pool});
   return {};

@@ -344,6 +344,10 @@ TEST_SUITE("monitor") {
     REQUIRE(machine.rename("/elsewhere", "/d/arrived") == Code::ok);
     CHECK(walk_after(1) == std::set{arriving});
     CHECK(walk_after(24) == std::set{arriving, young});
+
+    const ObjectId linked = machine.add_file("/outside/f");
+    machine.must(machine.ask(AddName{{kRootIno, "/outside/f"}, {kRootIno, "/d/linked"}}));
+    for (int day = 0; day < 3; ++day) CHECK(walk_after(48).contains(linked));
   }
 
   TEST_CASE("moves: the leader trusts the earlier walks of a rule for a week") {
