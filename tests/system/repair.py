@@ -196,7 +196,7 @@ def repair_rot_is_found_and_mended(t):
         for block in chance.sample(blocks, max(1, len(blocks) // 100)):
             with open(make_file(os.path.join(t.memory, "same"), 32 * MIB,
                                 int(remote.split("-")[1])), "rb") as file:
-                file.seek(block["index"] * MIB + 4096)
+                file.seek(block["index"] * MIB)  # only the first bytes of a MiB are unique
                 cluster.damage(name, file.read(64))
             rotten += 1
     files.verify()

@@ -97,7 +97,8 @@ def history_forget_frees_a_full_cluster(t):
 @about_failures
 @keeps_history
 def a_node_overwrites_deleted_blocks_or_frees_them_later(t):
-    cluster = t.cluster(storages=1, settings='[storage]\nsegment-size = "256M"\n')
+    # Each file has more than an eighth of that size, and is too small to cause a spare segment.
+    cluster = t.cluster(storages=1, settings='[storage]\nsegment-size = "128M"\n')
     folder = Path(cluster.directory, "data", "storage-1", "segments")
 
     def heartbeat():
