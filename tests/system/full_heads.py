@@ -80,6 +80,10 @@ def check_full_and_back(t, heads, kind, full):
     wait_until(lambda: cluster.begin(*again).wait() == 0, "a change", WELL_AGAIN)
     took = time.monotonic() - began
     t.note(f"{kind}, {len(full)} of {heads} full: a change {took:.1f} s after there was room")
+    # The first head with room takes the lead, and takes changes until the others have reported.
+    wait_until(lambda: all(head["disk_free_bytes"] > DISK // 2 and not head["full"]
+                           for head in cluster.status()["heads"]["heads"]),
+               "that all heads know of their room", WELL_AGAIN)
     cluster.ctl("put", "-r", folder, "/")
     check_equal(pids_of(cluster), pids, "the processes")
     cluster.wait_heads(heads)
