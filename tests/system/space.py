@@ -97,8 +97,7 @@ def history_forget_frees_a_full_cluster(t):
 @about_failures
 @keeps_history
 def a_node_overwrites_deleted_blocks_or_frees_them_later(t):
-    # Each file has more than an eighth of that size, and is too small to cause a spare segment.
-    cluster = t.cluster(storages=1, settings='[storage]\nsegment-size = "128M"\n')
+    cluster = t.cluster(storages=1, settings='[storage]\nsegment-size = "256M"\n')
     folder = Path(cluster.directory, "data", "storage-1", "segments")
 
     def heartbeat():
@@ -111,14 +110,18 @@ def a_node_overwrites_deleted_blocks_or_frees_them_later(t):
         wait_until(lambda: heartbeat()["blocks"] == 0, "a node without blocks", 30)
 
     cluster.ctl("put", t.source(40 * MIB, 1, "old"), "/old")
-    with open(folder / "00000001.segment", "rb") as first:  # no other file can get its inode
+    paths = [folder / "00000001.segment", folder / "00000002.segment"]
+    wait_until(paths[1].exists, "the spare segment", 30)
+    # No other file can get their inodes.
+    with open(paths[0], "rb") as first, open(paths[1], "rb") as spare:
         delete("/old")
         # Each heartbeat counts one job of its own, which asks for the free space.
         wait_until(lambda: heartbeat()["jobs_queued"] <= 1, "a node that has cut the file", 30)
-        source = t.source(36 * MIB, 2, "new")
+        source = t.source(84 * MIB, 2, "new")  # more than the spare holds
         cluster.ctl("put", source, "/new")
-        check_equal([path.stat().st_ino for path in folder.iterdir()],
-                    [os.fstat(first.fileno()).st_ino], "the files of the segments")
+        check_equal([path.stat().st_ino for path in sorted(folder.iterdir())],
+                    [os.fstat(file.fileno()).st_ino for file in (spare, first)],
+                    "the files of the segments")
     cluster.kill("storage-1")
     with open(Path(cluster.directory, "conf", "storage-1.conf"), "a", encoding="utf-8") as conf:
         conf.write('reuse-period = "1s"\n')
