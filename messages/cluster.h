@@ -15,7 +15,6 @@
 #include <string_view>
 #include <vector>
 
-#include "messages/cluster/vault_status.h"
 #include "messages/disk_classes.h"
 #include "messages/endings.h"
 #include "messages/heads.h"
@@ -23,6 +22,7 @@
 #include "messages/message.h"
 #include "messages/namespace.h"
 #include "messages/signature.h"
+#include "messages/vault_status.h"
 
 namespace dfs {
 

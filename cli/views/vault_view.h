@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "messages/cluster/vault.h"
-#include "messages/cluster/vault_status.h"
+#include "messages/vault_status.h"
 
 namespace dfs::cli {
 

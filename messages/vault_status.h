@@ -1,4 +1,4 @@
-// What a cluster tells of its vault (vault.h). It is a part of ClusterStatus.
+// What a cluster tells of its vault (cluster/vault.h). It is a part of ClusterStatus.
 #pragma once
 
 #include <string>
