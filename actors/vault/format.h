@@ -45,7 +45,8 @@ struct Point {
   HeadKeys keys = {};                     // so a kit outlives a change of the cluster's keys
   uint64_t unreadable = 0;                // objects that it lacks even so
   std::vector<std::string> brokers = {};  // of the heads; a restore asks whether they still run
-  DFS_FIELDS(incarnation, at, chain, keys, unreadable, brokers)
+  std::string release = {};               // of the head that wrote it
+  DFS_FIELDS(incarnation, at, chain, keys, unreadable, brokers, release)
 };
 
 }  // namespace dfs::vault

@@ -105,8 +105,9 @@ Result<void> PointReader::load(const Point& point, std::string_view secret, Repl
   const AppliedRow& reached = replay.applied();
   if (reached.index == point.at.index && reached.hash == point.at.hash) return {};
   return Error{Code::conflict, "at log entry " + std::to_string(point.at.index) +
-                                   ", the table differs from that of the heads; restore with the "
-                                   "version of dfsd that wrote the vault" +
+                                   ", the table differs from that of the heads; restore with "
+                                   "dfsd " +
+                                   point.release + ", which wrote the point" +
                                    way_back(chain.writer, chain.base + 1)};
 }
 

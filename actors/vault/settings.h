@@ -13,7 +13,8 @@ inline constexpr size_t kRequestsMax = 12;
 
 struct Settings {
   OpenBucket open = {};
-  std::string secret = {};  // sealing.key; empty: the cluster can have no vault
+  std::string secret = {};   // sealing.key; empty: the cluster can have no vault
+  std::string release = {};  // of this program
   Duration check_period = std::chrono::hours(24);
   // Objects that no node gives hold the next point up for so long. Then it goes without them.
   Duration unreadable_patience = std::chrono::minutes(10);

@@ -234,6 +234,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   settings.key_of_keys = std::move(*key_of_keys);
   set_up_archive(options, settings);
   settings.vault.open = open_s3_bucket;
+  settings.vault.release = version_number();
   settings.vault.secret = settings.key_of_keys;
   DFS_VALUE(settings.head_keys, head_keys(options.security_options));
   settings.examiner = examiner_of({options.data});

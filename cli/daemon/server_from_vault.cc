@@ -86,7 +86,8 @@ std::string restored_text(const VaultSource& source) {
   const std::string lacks =
       source.found.point.unreadable == 0
           ? ""
-          : "That point lacks " + counted(source.found.point.unreadable, "object") + ".\n";
+          : "That point lacks " + counted(source.found.point.unreadable, "new object") +
+                ". An earlier point has the former state of their files; see --at.\n";
   if (source.order.rehearses) {
     return "This machine rehearses with " + state + lacks +
            "It never writes to the vault, and fetches only what is read. Log in as usual.\n";

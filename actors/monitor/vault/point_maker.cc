@@ -92,6 +92,7 @@ Task<Result<bool>> PointMaker::begin_pass(const OpenVault* open, JobGate* gate) 
                {head_.cluster.incarnation(), at, {}, head_.settings.head_keys},
                {at.index},
                head_.bus.now() + std::chrono::milliseconds(open->settings.patience_ms)};
+  pass_->point.release = head_.settings.vault.release;
   for (const Member& each : replica.members().members) pass_->point.brokers.push_back(each.broker);
   DFS_AWAIT_VALUE(pass_->point.chain, world_.table.send(open, base, at.index, gate));
   co_return true;

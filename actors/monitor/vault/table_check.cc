@@ -36,7 +36,7 @@ Task<Result<void>> TableCheck::run() {
 Task<Result<void>> TableCheck::prune_points() {
   const Replica& replica = inspection_.head.replica;
   if (replica.doubts_time()) {
-    inspection_.found.refusal = "the heads doubt their clocks, so they delete nothing for now";
+    inspection_.found.refusal = "the heads doubt their clocks, so they delete nothing";
     co_return Result<void>();
   }
   const int64_t old_ms = replica.steady_ms(kClockStepsIgnored) -
