@@ -164,7 +164,7 @@ void Cluster::add_storage(uint32_t number) {
     settings.host = name;
     settings.rack = numbered("rack", 1 + number % options_.racks);
     settings.segment_bytes = options_.segment_bytes;
-    settings.capacity_bytes = options_.capacity_bytes;
+    settings.capacity_bytes = options_.capacity_bytes + added_bytes;
     settings.full_percent = options_.full_percent;
     settings.reclaim_period = options_.reclaim_period;
     settings.reclaim_grace = options_.reclaim_grace;

@@ -43,6 +43,7 @@ class Cluster {
   std::string restores_from;   // likewise with --restore-from, for this file on its disk
   std::string first_password;  // of the administrator, once the cluster is founded
   dfs::vault::Settings vault;  // of the heads that start from now on
+  uint64_t added_bytes = 0;    // to the capacity of the nodes that start from now on
   const std::vector<Process*>& brokers() const { return brokers_; }
   const std::vector<Process*>& storages() const { return storages_; }
   const std::vector<Process*>& clients() const { return clients_; }

@@ -166,7 +166,11 @@ Result<std::vector<std::string>> VaultJobs::add_to(Rows& rows, ClusterStatus& st
                               counted_text(row->beyond_repair, "bad key") +
                               " that the cluster cannot send again; see dfsctl vault check");
   }
-  return ailments_of(status.vault);
+  std::vector<std::string> ailments = ailments_of(status.vault);
+  if (status.vault.away_objects > 0 && !fetcher_.trouble().empty()) {
+    ailments.push_back("some content does not come from the vault: " + fetcher_.trouble());
+  }
+  return ailments;
 }
 
 }  // namespace dfs

@@ -106,7 +106,8 @@ Done thin_out_full_cluster(Stage& stage) {
   for (int round = 0; round < 3; ++round) {
     DFS_AWAIT_OK(forget_all_history(stage));
     DFS_AWAIT(sleep(stage.client().bus(), std::chrono::seconds(3)));
-    DFS_AWAIT_VALUE(const bool is_full, add_ballast(stage, 4 * stage.options.capacity_bytes));
+    const uint64_t capacity = stage.options.capacity_bytes + stage.cluster.added_bytes;
+    DFS_AWAIT_VALUE(const bool is_full, add_ballast(stage, 4 * capacity));
     if (!is_full) co_return Error{Code::invalid, "the cluster takes more than its capacity"};
   }
   uint64_t freed = 0;

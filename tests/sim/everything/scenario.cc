@@ -139,8 +139,6 @@ Scenario draw_vault_scenario(uint64_t seed) {
     const auto some = [&random] { return random.unit() / 10; };
     vault.faults = {some(), some(), some(), some(), 1500, 1500};
   }
-  // After a fire, new writes would take the room of the content that is still in the vault.
-  if (scenario.nearly_full) return scenario;
   std::vector<Rescue>& rescues = scenario.rescues;
   if (rescues.empty() && random.chance(0.7)) rescues.push_back(Rescue::vault);
   for (Rescue& rescue : rescues) {

@@ -18,7 +18,7 @@ const VaultKey kSimKey{"owner", {"secret"}};
 VaultDrill::VaultDrill(Stage& stage, SimBucket& bucket, Duration check_period)
     : stage_(stage), bucket_(bucket) {
   const auto open = [&bucket](const VaultPlace&, const VaultKey& key) { return bucket.open(key); };
-  stage.cluster.vault = {open, kVaultSecret, check_period};
+  stage.cluster.vault = {open, kVaultSecret, "0.0.0", check_period};
 }
 
 bool VaultDrill::add(AddVault request) {
@@ -130,6 +130,14 @@ Result<int64_t> VaultDrill::restore(const std::string& cluster, size_t nodes, in
 void VaultDrill::start_all_machines() {
   for (Process* head : stage_.cluster.monitors()) head->out_of_service = false;
   for (Process* node : stage_.cluster.storages()) node->out_of_service = false;
+  stage_.cluster.start_all();
+}
+
+void VaultDrill::enlarge_disks(uint64_t bytes) {
+  stage_.cluster.added_bytes += bytes;
+  for (Process* node : stage_.cluster.storages()) {
+    if (node->running()) node->kill(Crash::process);
+  }
   stage_.cluster.start_all();
 }
 

@@ -27,8 +27,12 @@ std::string noise_of(uint64_t seed, size_t size = kObjectBytes) {
   return bytes;
 }
 
-Scenario calm_scenario(uint64_t seed, Duration history) {
+Scenario calm_scenario(uint64_t seed, Duration history, uint64_t capacity) {
   Scenario scenario;
+  if (capacity != 0) {
+    scenario.options.capacity_bytes = capacity;
+    scenario.options.segment_bytes = 256 << 10;
+  }
   scenario.options.seed = seed;
   scenario.options.groups = 2;
   scenario.options.clients = 0;
@@ -40,8 +44,8 @@ Scenario calm_scenario(uint64_t seed, Duration history) {
 
 // One cluster that uses the bucket.
 struct Site {
-  Site(SimBucket& bucket, uint64_t seed, Duration history = 24h)
-      : stage(calm_scenario(seed, history)), drill(stage, bucket, 24h) {}
+  Site(SimBucket& bucket, uint64_t seed, Duration history = 24h, uint64_t capacity = 0)
+      : stage(calm_scenario(seed, history, capacity)), drill(stage, bucket, 24h) {}
   ~Site() {
     for (const std::string& fault : stage.findings.faults) FAIL_CHECK(fault);
   }
@@ -257,6 +261,53 @@ TEST_SUITE("sim") {
     rig.point();
     site.stage.world.run_for(1s);
     CHECK(site.status().health == "ok");
+  }
+
+  TEST_CASE("a bucket that is away for an hour delays no request, and fills no disk") {
+    VaultRig rig(0s);
+    auto& [bucket, site] = rig;
+    rig.begin({.every_ms = kVaultEveryMsDefault});
+    bucket.refuses = [](const std::string&) { return true; };
+    for (uint64_t minute = 0; minute <= 60; ++minute) {
+      const Duration before = site.stage.world.now();
+      site.put("/busy", noise_of(minute));
+      CHECK(site.stage.world.now() - before < 200ms);
+      site.stage.world.run_for(1min);
+      CHECK(site.status().content.dead <= 1);  // that of the attempt under way
+    }
+    CHECK(site.status().health == "degraded");
+    bucket.refuses = nullptr;
+    rig.point();
+    CHECK(bucket.count("objects/") == 1);
+    site.restore(site.drill.cluster());
+    CHECK(site.has("/busy", noise_of(60)));
+  }
+
+  TEST_CASE("a restore onto disks that are too small says so, and goes on with larger ones") {
+    constexpr uint64_t kFiles = 20;
+    constexpr uint64_t kFileBytes = 300'000;
+    VaultRig rig;
+    auto& [bucket, old] = rig;
+    for (uint64_t i = 0; i < kFiles; ++i) old.put("/" + std::to_string(i), noise_of(i, kFileBytes));
+    rig.begin();
+    old.drill.set_fire();
+    Site heir(bucket, 2, 24h, 4 << 20);
+    heir.stage.world.run_for(old.stage.world.now());
+    heir.restore(old.drill.cluster());
+    heir.stage.world.run_for(30s);
+    const ClusterStatus full = heir.status();
+    CHECK(full.vault.away_objects > 0);
+    CHECK(full.vault.lost_objects == 0);
+    CHECK(full.reason.find("does not come from the vault") != std::string::npos);
+    const Result<std::string> last = heir.get("/" + std::to_string(kFiles - 1));
+    REQUIRE_FALSE(last);
+    CHECK(last.error().text.find("add disks") != std::string::npos);
+
+    heir.drill.enlarge_disks(kFiles * kFileBytes);
+    heir.stage.world.run_for(30s);
+    CHECK(heir.status().vault.away_objects == 0);
+    for (uint64_t i = 0; i < kFiles; ++i)
+      CHECK(heir.has("/" + std::to_string(i), noise_of(i, kFileBytes)));
   }
 
   TEST_CASE("a check mends the vault, also an emptied one, and prunes with a key that may") {
