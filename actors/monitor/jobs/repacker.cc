@@ -4,6 +4,7 @@
 
 #include "actors/monitor/cluster/pool_room.h"
 #include "actors/monitor/content/replacement.h"
+#include "actors/monitor/rows/vault_rows.h"
 
 namespace dfs {
 
@@ -25,9 +26,12 @@ Task<Result<JobStep>> Repacker::step(JobLane lane, JobGate& gate) {
   co_return DFS_AWAIT(merge(id, gate, std::move(done)));
 }
 
-// A merge frees little. So it waits without a complaint while the pool lacks nodes or space.
+// A merge frees little. So it waits without a complaint while the pool lacks nodes or space. It
+// also leaves the room to a restore that still fetches content.
 Task<Result<JobStep>> Repacker::merge(PoolId id, JobGate& gate, JobStep done) {
   Rows rows(head_.table);
+  DFS_CO_VALUE(const auto vault, vault_of(rows));
+  if (vault && vault->away.objects > 0) co_return done;
   RewriteChoice choice{id, packs_due_ms(head_)};
   DFS_CO_VALUE(const std::vector<ObjectId> due, due_tiny_packs(rows, choice));
   if (due.empty()) co_return done;

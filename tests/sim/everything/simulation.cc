@@ -238,7 +238,7 @@ class Run {
     drill_->start_all_machines();
     let_users_work(seconds(1));
     // New files may have taken the room of content that is still in the vault.
-    if (stage_.scenario.nearly_full) drill_->enlarge_disks(stage_.options.capacity_bytes / 2);
+    if (stage_.scenario.nearly_full) drill_->enlarge_disks(stage_.options.capacity_bytes);
     return end_users() && check_promises() && stage_.must("resuming", release_tasks(stage_)) &&
            drill_->await_home() && settle_heads() && check_counts() && note_safe_point();
   }
