@@ -188,6 +188,51 @@ TEST_SUITE("sim") {
     CHECK(info("/c/third").links == 2);
   }
 
+  TEST_CASE("a whole copy and a restore write through no hard link of another file") {
+    TreeScene scene(1);
+    Client& client = scene.client();
+    trees::Tracker tracker;
+    REQUIRE(scene.run(trees::put_tree(client, scene.places("tree", "/a"), {}, tracker)));
+    const auto info = [&](const std::string& path) {
+      return scene.run(ask_within(client, Stat{path}, Duration::zero()))->info;
+    };
+    const auto relink = [&](const std::string& of, const std::string& at) {
+      (void)scene.run(trees::remove(client, {at}));
+      REQUIRE(scene.run(ask_monitor(client, AddName{{kRootIno, of}, {kRootIno, at}})).ok());
+    };
+    const std::string large = "/a/d0/e0/0";
+    const std::string small = "/a/d2/e0/2";
+    const std::string twin = "/a/twin";
+    const std::string third = "/a/d1/e1/1";
+    REQUIRE(scene.run(trees::copy(client, {large, twin}, tracker)));
+    REQUIRE(scene.run(trees::copy(client, {large, "/outside"}, tracker)));
+    REQUIRE(scene.run(client.create_snapshot("s", "/a")).ok());
+    const InodeInfo outside = info("/outside");
+    const uint64_t third_size = info(third).size;
+    const Moment then{0, 0, "s"};
+    for (int way = 0; way < 3; ++way) {
+      CAPTURE(way);
+      relink(large, small);
+      relink(large, twin);  // it has the same content
+      relink("/outside", third);
+      if (way == 0) REQUIRE(scene.run(trees::restore(client, {"/a", then}, tracker)));
+      if (way == 1) {
+        REQUIRE(scene.run(
+            trees::copy(client, {.from = "/a", .to = "/a", .at = then, .whole = true}, tracker)));
+      }
+      if (way == 2) {
+        REQUIRE(scene.run(trees::restore(client, {third, then}, tracker)));
+        REQUIRE(scene.run(trees::restore(client, {small, then}, tracker)));
+      }
+      CHECK(info(large).size == 70'000);
+      CHECK(info(large).links == (way == 2 ? 2 : 1));
+      CHECK(info(small).size == 2);
+      CHECK(info(third).size == third_size);
+      CHECK(info("/outside").version == outside.version);
+      CHECK(info("/outside").links == 1);
+    }
+  }
+
   TEST_CASE("a flow over a tree gives up once when the cluster is away") {
     TreeScene scene(1);
     trees::Tracker tracker;

@@ -43,6 +43,8 @@ class Copier {
     PlacedDirectory placed;
     std::string seen = {};  // the last name that was looked for in the one that is there
   };
+  // What happens to a name that the target has already.
+  enum class Fate { stays, gets_content, gets_new_file };
   struct Batch {
     std::vector<WalkedEntry> directories = {};
     std::map<std::string, std::vector<FilePair>> files = {};  // by directory of the target
@@ -58,8 +60,10 @@ class Copier {
   std::string target_of(const WalkedEntry& entry) const {
     return entry.depth == 0 ? order_.to : join_path(order_.to, entry.below(order_.from));
   }
-  bool keeps_some() const {
-    return order_.existing == Existing::keep || order_.existing == Existing::keep_if_same;
+  // Whether it matters what the target has at a name.
+  bool looks_first() const {
+    return order_.existing != Existing::refuse &&
+           (order_.whole || order_.existing != Existing::replace);
   }
   void fail_to_list(const std::string& directory, const Error& error) {
     ++job_.counts.failed;
@@ -71,10 +75,12 @@ class Copier {
   Task<void> copy_batch(Batch batch);
   Task<void> describe(const WalkedEntry& source, PlacedDirectory& directory);
   Task<void> make_directories(std::vector<WalkedEntry> sources);
-  Task<void> drop_those_that_stay(Open& directory, std::vector<FilePair>& pairs);
+  Fate fate_of(const FilePair& pair, const InodeInfo& there);
+  Task<std::map<std::string, InodeInfo>> entries_up_to(Open& directory, std::string last);
   Task<void> copy_files(Batch& batch);
   Task<void> copy_links(std::vector<PlacedLink> links);
   Task<void> copy_alone(FilePair pair);
+  Task<void> copy_file_alone(FilePair pair);
 
   Job& job_;
   const Copy& order_;
@@ -85,16 +91,14 @@ class Copier {
 };
 
 Task<Result<void>> Copier::copy_file(InodeInfo info) {
-  if (keeps_some()) {
+  const std::vector<FilePair> pairs(1, {order_.from, order_.to, info});
+  Fate fate = Fate::gets_content;
+  if (looks_first()) {
     const Result<InodeInfo> there = DFS_AWAIT(job_.stat(order_.to));
-    if (there && order_.existing == Existing::keep) co_return Result<void>();
-    if (there && has_content(*there, info)) {
-      ++job_.counts.same;
-      co_return Result<void>();
-    }
     if (!there && there.code() != Code::not_found) co_return there.error();
+    if (there) fate = fate_of(pairs[0], *there);
   }
-  const std::vector<FilePair> pairs(1, {order_.from, order_.to});
+  if (fate == Fate::stays) co_return Result<void>();
   if (order_.in_place) DFS_AWAIT_OK(files_.stay_in_place());
   if (order_.existing == Existing::refuse && !order_.dry_run) {
     DFS_AWAIT_OK(files_.copy_to_new_name(pairs[0]));
@@ -102,7 +106,7 @@ Task<Result<void>> Copier::copy_file(InodeInfo info) {
     DFS_AWAIT_VALUE(const Told told, read_all_told(job_, order_.from, order_.at));
     co_return DFS_AWAIT(target_.set(order_.to, info.type, told));
   }
-  DFS_AWAIT(files_.copy(pairs));
+  DFS_AWAIT(fate == Fate::gets_new_file ? files_.copy_apart(pairs[0]) : files_.copy(pairs));
   co_return Result<void>();
 }
 
@@ -169,15 +173,27 @@ Task<void> Copier::make_directories(std::vector<WalkedEntry> sources) {
   }
 }
 
-// The pairs are of one directory, in the order of their names.
-Task<void> Copier::drop_those_that_stay(Open& directory, std::vector<FilePair>& pairs) {
+Copier::Fate Copier::fate_of(const FilePair& pair, const InodeInfo& there) {
+  const bool keeps_all = order_.existing == Existing::keep;
+  if (!keeps_all && hard_links_.must_part(pair, there)) return Fate::gets_new_file;
+  if (order_.existing == Existing::replace) return Fate::gets_content;
+  const bool same = has_content(there, pair.info);
+  if (same) hard_links_.note_content(pair);
+  if (same && !keeps_all) ++job_.counts.same;
+  return same || keeps_all ? Fate::stays : Fate::gets_content;
+}
+
+// Those behind the names of the call before.
+Task<std::map<std::string, InodeInfo>> Copier::entries_up_to(Open& directory, std::string last) {
   std::map<std::string, InodeInfo> there;
-  const std::string last = base_name(pairs.back().to);
   for (bool more = true; more && directory.seen < last && !job_.over();) {
     Result<ListReply> page =
         DFS_AWAIT(job_.client.list(directory.placed.path, directory.seen, kListEntriesMax));
-    if (page.code() == Code::not_found) co_return;
-    if (!page) co_return (void) job_.fail(directory.placed.path, page.error());
+    // A directory that one may fill and not list is no reason to fail a plain replacement.
+    const bool is_closed = page.code() == Code::denied && order_.existing == Existing::replace;
+    if (!page && page.code() != Code::not_found && !is_closed)
+      (void)job_.fail(directory.placed.path, page.error());
+    if (!page) break;
     more = page->more && !page->entries.empty();
     for (ListEntry& entry : page->entries) {
       if (entry.name > last) more = false;
@@ -185,19 +201,13 @@ Task<void> Copier::drop_those_that_stay(Open& directory, std::vector<FilePair>& 
     }
     directory.seen = more ? there.rbegin()->first : last;
   }
-  std::erase_if(pairs, [&](const FilePair& pair) {
-    const auto found = there.find(base_name(pair.to));
-    if (found == there.end()) return false;
-    const bool same = has_content(found->second, pair.info);
-    if (same) hard_links_.note_content(pair);
-    if (order_.existing == Existing::keep) return true;
-    if (same) ++job_.counts.same;
-    return same;
-  });
+  co_return there;
 }
 
+// The pairs of a directory are in the order of their names.
 Task<void> Copier::copy_files(Batch& batch) {
-  std::vector<FilePair> all;
+  std::vector<FilePair> together;
+  std::vector<FilePair> apart;
   for (auto& siblings : batch.files) {
     std::vector<FilePair>& pairs = siblings.second;
     if (target_.is_cut_off(siblings.first)) {
@@ -205,11 +215,19 @@ Task<void> Copier::copy_files(Batch& batch) {
       continue;
     }
     const auto open = open_.find(siblings.first);
-    const bool old = open != open_.end() && !open->second.placed.is_new;
-    if (keeps_some() && old) DFS_AWAIT(drop_those_that_stay(open->second, pairs));
-    std::move(pairs.begin(), pairs.end(), std::back_inserter(all));
+    std::map<std::string, InodeInfo> there;
+    if (looks_first() && open != open_.end() && !open->second.placed.is_new)
+      there = DFS_AWAIT(entries_up_to(open->second, base_name(pairs.back().to)));
+    for (FilePair& pair : pairs) {
+      const auto found = there.find(base_name(pair.to));
+      const Fate fate = found == there.end() ? Fate::gets_content : fate_of(pair, found->second);
+      if (fate == Fate::stays) continue;
+      (fate == Fate::gets_new_file ? apart : together).push_back(std::move(pair));
+    }
   }
-  DFS_AWAIT(files_.copy(std::move(all)));
+  DFS_AWAIT(files_.copy(std::move(together)));
+  const auto step = [&](size_t i) { return files_.copy_apart(apart[i]); };
+  DFS_AWAIT(job_.each(apart.size(), job_.requests_at_once(), step));
 }
 
 Task<void> Copier::copy_links(std::vector<PlacedLink> links) {
@@ -237,8 +255,15 @@ Task<void> Copier::copy_links(std::vector<PlacedLink> links) {
   job_.counts.failed += failed;
 }
 
+Task<void> Copier::copy_file_alone(FilePair pair) {
+  const Result<InodeInfo> there = DFS_AWAIT(job_.stat(pair.to));
+  const std::vector<FilePair> pairs(1, pair);
+  const bool parts = there && hard_links_.must_part(pair, *there);
+  DFS_AWAIT(parts ? files_.copy_apart(pair) : files_.copy(pairs));
+}
+
 Task<void> Copier::copy_alone(FilePair pair) {
-  if (pair.info.type != FileType::link) return files_.copy({std::move(pair)});
+  if (pair.info.type != FileType::link) return copy_file_alone(std::move(pair));
   return copy_links({{pair.to, pair.info.target, told_of_link(pair.info)}});
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/client/ask.h"
+#include "actors/client/paths.h"
 #include "actors/client/trees/in_place.h"
 
 namespace dfs::trees {
@@ -45,6 +46,23 @@ Task<void> FileCopier::copy(std::vector<FilePair> pairs) {
     return copy_together(rest.first(std::min(kFilesAtOnce, rest.size())));
   };
   DFS_AWAIT(job_.each((pairs.size() + kFilesAtOnce - 1) / kFilesAtOnce, kCopiesUnderWay, step));
+}
+
+Task<void> FileCopier::copy_apart(FilePair pair) {
+  const std::string beside = partial_path(pair.to, std::to_string(job_.client.bus().random()));
+  const std::vector<FilePair> pairs(1, {pair.from, order_.dry_run ? pair.to : beside});
+  if (order_.dry_run) co_return DFS_AWAIT(copy(pairs));
+  const Instant begun = job_.now();
+  Result<CopyFilesReply> copied = DFS_AWAIT(ask(pairs));
+  if (copied) {
+    const Rename request{beside, pair.to, true};
+    const Result<RenameReply> renamed = DFS_AWAIT(job_.client.rename(request, order_.lock));
+    if (renamed) co_return settle(pair, copied->files.front(), renamed->receipt);
+    (void)DFS_AWAIT(job_.client.remove(beside, false));
+    copied = renamed.error();
+  }
+  ++job_.counts.failed;
+  job_.fail_step(pair.from, copied.error(), begun);
 }
 
 Task<Result<void>> FileCopier::copy_to_new_name(FilePair pair) {

@@ -27,6 +27,8 @@ class FileCopier {
   std::string real_source(const std::string& path) const;
   // Counts and tells each file, and each failure.
   Task<void> copy(std::vector<FilePair> pairs);
+  // Likewise, but a new file takes the name. The other names of the former one keep their content.
+  Task<void> copy_apart(FilePair pair);
   // Fails if the name is taken, or if a link is in the way. It keeps no more than a plain copy.
   Task<Result<void>> copy_to_new_name(FilePair pair);
 

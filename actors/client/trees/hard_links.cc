@@ -7,6 +7,14 @@ bool HardLinks::is_further_name(const FilePair& pair) {
   return !firsts_.try_emplace(pair.info.ino, FirstName{pair.to, pair.info.links - 1}).second;
 }
 
+bool HardLinks::must_part(const FilePair& pair, const InodeInfo& there) {
+  if (!order_.whole || there.type == FileType::directory || there.type == FileType::link)
+    return false;
+  if (there.links < 2) return false;
+  if (there.ino != pair.info.ino && !trees::has_content(there, pair.info)) return true;
+  return sources_.try_emplace(there.ino, pair.info.ino).first->second != pair.info.ino;
+}
+
 void HardLinks::note_content(const FilePair& pair) {
   const auto first = firsts_.find(pair.info.ino);
   if (first != firsts_.end() && first->second.path == pair.to) first->second.has_content = true;

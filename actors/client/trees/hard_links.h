@@ -18,6 +18,9 @@ class HardLinks {
 
   // Call it for each name, in the order of the walk. True if the walk has passed another one.
   bool is_further_name(const FilePair& pair);
+  // Whether the target of this name, which is `there`, needs a new file. Else the copy would change
+  // another name too, or leave two files of the source joined.
+  bool must_part(const FilePair& pair, const InodeInfo& there);
   // The target of this name has the content now.
   void note_content(const FilePair& pair);
   // After the copies of their first names. Counts and tells each name, and each failure.
@@ -42,6 +45,7 @@ class HardLinks {
   ClusterTarget& target_;
   const CopyAlone copy_alone_;
   std::map<Ino, FirstName> firsts_;  // until the last name of the file
+  std::map<Ino, Ino> sources_;       // of the files with several names that stay in the target
 };
 
 }  // namespace dfs::trees
