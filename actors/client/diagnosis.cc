@@ -7,6 +7,7 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/cluster_settings.h"
+#include "actors/client/snapshot_lists.h"
 #include "messages/clocks.h"
 
 namespace dfs {
@@ -191,6 +192,15 @@ Diagnoses diagnose_vault(const Symptoms& symptoms) {
   return {{"", Severity::ok, text}};
 }
 
+Diagnoses diagnose_schedules(const Symptoms& symptoms) {
+  Diagnoses found;
+  for (const std::string& why : symptoms.resting_schedules) {
+    found.push_back(warning("a schedule makes no snapshots: " + why,
+                            "set it for the new path, or remove it; see dfsctl snapshot schedule"));
+  }
+  return found;
+}
+
 Diagnoses diagnose_archive(const Symptoms& symptoms) {
   const ArchiveStatus& archive = symptoms.status.archive;
   if (!archive.kept) {
@@ -295,6 +305,7 @@ constexpr DiagnosedTopic kDiagnosedTopics[] = {
     {"expiry", diagnose_expiry, "no token, key or certificate ends within 7 days"},
     {"archive", diagnose_archive, "the storage nodes have a fresh archive of the heads"},
     {"vault", diagnose_vault, ""},
+    {"schedules", diagnose_schedules, ""},
     {"keys", diagnose_keys, "no keys wait to be saved"},
     {"disks", diagnose_disks, "all data directories are on file systems that sync"}};
 
@@ -307,6 +318,10 @@ Task<Result<Symptoms>> gather_symptoms(Client& client) {
   Result<SettingList> settings = DFS_AWAIT(list_settings(client));
   if (settings) symptoms.settings = std::move(*settings);
   if (!settings && is_retryable(settings.code())) co_return settings.error();
+  DFS_AWAIT_VALUE(const std::vector<SnapshotSchedule> schedules, all_snapshot_schedules(client));
+  for (const SnapshotSchedule& each : schedules) {
+    if (!each.trouble.empty()) symptoms.resting_schedules.push_back(each.trouble);
+  }
   const int64_t before_ms = client.bus().wall_ms();
   DFS_AWAIT_VALUE(symptoms.status, client.status());
   const int64_t heads_ms = symptoms.status.heads.time_ms;
@@ -325,7 +340,7 @@ std::vector<Diagnosis> diagnose(const Symptoms& symptoms) {
     if (topic.diagnose == diagnose_settings && symptoms.settings.heads.empty()) continue;
     if (topic.diagnose == diagnose_vault && symptoms.status.vault.role.empty()) continue;
     Diagnoses found = topic.diagnose(symptoms);
-    if (found.empty()) found.push_back({"", Severity::ok, topic.good});
+    if (found.empty() && *topic.good != '\0') found.push_back({"", Severity::ok, topic.good});
     for (Diagnosis& each : found) {
       each.topic = topic.name;
       all.push_back(std::move(each));

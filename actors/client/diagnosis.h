@@ -21,6 +21,7 @@ struct Symptoms {
   std::vector<std::string> brokers = {};  // in its settings
   std::vector<std::string> closed = {};   // the endpoints for clients that it cannot reach
   std::string asker = "this client";
+  std::vector<std::string> resting_schedules = {};  // why each one makes no snapshots
 };
 
 enum class Severity : uint8_t { ok, warning, problem };

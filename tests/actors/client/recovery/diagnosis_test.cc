@@ -56,6 +56,10 @@ TEST_SUITE("client") {
       symptoms.status.vault.trouble = "no answer";
       wanted = "problem vault: the vault is 5 seconds behind: no answer\n";
     }
+    SUBCASE("a schedule whose directory is gone") {
+      symptoms.resting_schedules = {"no such path: /home/ada"};
+      wanted = "warning schedules: a schedule makes no snapshots: no such path: /home/ada\n";
+    }
     SUBCASE("clocks") {
       machine.clock_off_ms = -1000;
       wanted = "problem clocks: the clock of storage/2 is 1 s behind the leading head\n";
