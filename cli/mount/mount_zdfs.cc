@@ -114,7 +114,9 @@ Result<bool> check_places(const std::vector<std::string>& places, mount::MountSe
   if (const auto mounted = mount_behind(places[1])) {
     (void)fs::space(mounted->directory, error);
     const Moment at = mount::mounted_moment(mounted->directory);
-    if (!error && mounted->path == settings.path && at == settings.at) return true;
+    // The name of a snapshot may belong to another one by now.
+    const bool is_same = mounted->path == settings.path && at == settings.at && at.snapshot.empty();
+    if (!error && is_same) return true;
     return Error{
         Code::exists,
         mounted->directory +
