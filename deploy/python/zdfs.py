@@ -450,6 +450,8 @@ class Client:
                 return self._wait(broker, request, silent_at - time.monotonic())[0]
             except Unavailable as error:
                 pause = error.wait_ms / 1000 or 0.1
+                if error.cause.get("reason") == "fetching":  # the content comes from the vault
+                    deadline = time.monotonic() + self.timeout
                 if error.code == STALE_MAP or time.monotonic() + pause > deadline:
                     raise
                 self.brokers.append(self.brokers.pop(0))
