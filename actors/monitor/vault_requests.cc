@@ -21,11 +21,17 @@ Result<void> check_vault_times(const AddVault& request) {
 }
 
 // It writes nothing but the label, and that only into a vault that this cluster may take.
-Result<void> try_store(vault::Store& store, const vault::Claim& own, uint64_t known, bool writes) {
+Result<void> try_store(vault::Store& store, const vault::Claim& own, const VaultRow& present) {
   const Result<void> label = store.check_label();
   if (!label && !vault::is_bad_key(label.code())) return label;
+  const uint64_t known = present.writer;
   DFS_VALUE(const vault::LastClaim last, store.last_claim(known));
-  if (!writes) return {};
+  if (!label && !last.claim && present.away.objects > 0) {
+    return {Code::conflict,
+            "there is no vault at this endpoint, and the restore still needs "
+            "content; wait for dfsctl vault status --wait, or copy the bucket first"};
+  }
+  if (present.role != VaultRole::writer) return {};
   if (label.code() == Code::corrupt && !last.claim) {
     return {Code::exists, store.address() + " has other data; give the vault a prefix of its own"};
   }
@@ -57,6 +63,7 @@ Result<KeepVault> VaultRequests::prepare(const AddVault& request) {
   command.settings.place.address = vault::address_text(address);
   Rows rows(head_.table);
   DFS_CHECK(check_same_vault(rows, command.settings.place));
+  DFS_CHECK(complete_vault_times(rows, command.settings));
   DFS_VALUE(const auto former, rows.get<VaultSettingsRow>(keys::kVaultSettings));
   if (former) command.settings.cluster = former->cluster;
   if (!request.cluster.empty() && request.cluster != command.settings.cluster) {
@@ -81,8 +88,8 @@ Task<Result<std::string>> VaultRequests::try_bucket(AddVault request) {
   VaultConnection& connection = reign_->vault.connection();
   DFS_CO_VALUE(const auto store, connection.open_store(command.settings, request.key, writes));
   const vault::Claim own{head_.cluster.incarnation()};
-  const auto attempt = [own, writes, known = vault ? vault->writer : 0](vault::Store& tried) {
-    return try_store(tried, own, known, writes);
+  const auto attempt = [own, present = vault.value_or(VaultRow())](vault::Store& tried) {
+    return try_store(tried, own, present);
   };
   DFS_AWAIT_OK(connection.courier().call(store, attempt));
   command.settings.key =

@@ -49,9 +49,11 @@ Result<FoundPoint> PointReader::find(int64_t until_ms) {
     if (point.code() == Code::not_found) continue;
     return with_advice(point.error(), name->writer, name->index);
   }
-  return Error{Code::not_found, "the vault " + store_.address() + " has no point as old as " +
-                                    moment_text(until_ms) + "; its oldest one is of " +
-                                    moment_text(points_.front().time_ms)};
+  return Error{Code::not_found,
+               "the vault " + store_.address() + " has no point as old as " +
+                   moment_text(until_ms) + "; its oldest one is of " +
+                   moment_text(points_.front().time_ms) +
+                   ". In a bucket with versions, remove the delete markers of older ones"};
 }
 
 Error PointReader::with_advice(Error error, uint64_t writer, LogIndex before) const {

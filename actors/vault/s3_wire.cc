@@ -194,6 +194,9 @@ Error error_of_answer(const S3Address& address, const S3Call& call, long status,
   if (code == "InvalidObjectState") {
     return {Code::denied, said + "; a vault needs a storage class that answers at once"};
   }
+  if ((code + message).find("uota") != std::string::npos) {
+    return {Code::denied, said + "; the bucket is full, so raise its quota"};
+  }
   if (status == 401 || status == 403) {
     return {Code::denied, said + "; check the key for the bucket, and its rights"};
   }

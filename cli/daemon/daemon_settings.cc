@@ -426,7 +426,11 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
       "rehearse", vault.rehearse,
       "restore a copy for a drill; it has its own identity, and never writes to the vault");
   settings.add("vault-key-file", vault.key_file, "another key for the bucket than the kit has");
+  settings.add("vault-address", vault.address, "another s3://BUCKET/PREFIX than the kit has");
   settings.add("vault-endpoint", vault.endpoint, "another URL of the S3 server than the kit has");
+  settings.add("vault-region", vault.region, "another region of the bucket than the kit has");
+  settings.add("vault-ca-file", vault.ca_file,
+               "another authority of the endpoint than the kit has");
   settings.add("once", server.once, "the folder in which dfsd setup leaves flags for one start");
   settings.add("listen", options.listen,
                "tcp://HOST:PORT; the server takes this port and the next five");

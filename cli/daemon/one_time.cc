@@ -42,10 +42,10 @@ Result<void> copy_keys_into(const std::string& folder, std::string& named) {
 }  // namespace
 
 bool is_one_time_setting(std::string_view name) {
-  constexpr std::array<std::string_view, 12> kNames = {
-      "join",       "found",           "broker", "restore",  "restore-from",   "rebuild",
-      "from-vault", "passphrase-file", "at",     "rehearse", "vault-key-file", "vault-endpoint"};
-  return std::ranges::count(kNames, name) > 0;
+  constexpr std::array<std::string_view, 10> kNames = {
+      "join",    "found",      "broker",          "restore", "restore-from",
+      "rebuild", "from-vault", "passphrase-file", "at",      "rehearse"};
+  return std::ranges::count(kNames, name) > 0 || name.starts_with("vault-");
 }
 
 void forget_one_time_flags(DaemonOptions& options) {

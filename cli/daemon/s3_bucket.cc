@@ -185,8 +185,9 @@ class S3Bucket final : public vault::RemoteBucket {
         return {Code::corrupt, "it is larger than any key of a vault"};
       case CURLE_PEER_FAILED_VERIFICATION:
       case CURLE_SSL_CACERT_BADFILE:
-        return {Code::invalid, "the certificate of " + address_->origin + " is not trusted (" +
-                                   reason + "); give its authority to dfsctl vault add --ca-file"};
+        return {Code::invalid,
+                "the certificate of " + address_->origin + " is not trusted (" + reason +
+                    "); give its authority with --ca-file, or to a restore with --vault-ca-file"};
       default:
         return {Code::unavailable, address_->origin + " does not answer (" + reason + ")"};
     }

@@ -6,7 +6,9 @@
 
 #include "actors/monitor/monitor_machine.h"
 #include "actors/monitor/vault/restore.h"
+#include "actors/vault/s3_wire.h"
 #include "broker/keys.h"
+#include "broker/text_file.h"
 #include "cli/daemon/head_disk.h"
 #include "cli/daemon/s3_bucket.h"
 #include "cli/daemon/server_options.h"
@@ -31,9 +33,27 @@ void wait_for_bucket(Duration pause, const Error& why) {
   std::this_thread::sleep_for(pause);
 }
 
+// A kit lies in its safe for years, and the bucket may move meanwhile.
+Result<void> amend_kit(const FromVaultOptions& flags, VaultKit& kit) {
+  VaultPlace& place = kit.place;
+  if (!flags.address.empty()) place.address = flags.address;
+  if (!flags.endpoint.empty()) place.endpoint = flags.endpoint;
+  if (!flags.region.empty()) place.region = flags.region;
+  if (!flags.ca_file.empty()) {
+    DFS_VALUE(place.authorities, read_text_file(flags.ca_file));
+  }
+  if (!flags.key_file.empty()) {
+    DFS_VALUE(kit.key, read_vault_key(flags.key_file));
+  }
+  if (const char* why = AddVault{place, kit.key}.invalid()) return {Code::usage, why};
+  DFS_VALUE(const vault::S3Address address, vault::parse_place(place));
+  place.address = vault::address_text(address);
+  return {};
+}
+
 Result<VaultOrder> order_of(const FromVaultOptions& flags) {
   if (!flags.order.empty()) return flags.order.front();
-  VaultOrder order{.rehearses = flags.rehearse};
+  VaultOrder order{.rehearses = flags.rehearse, .at = flags.at};
   if (!flags.at.empty()) {
     // A bare number would be a log entry, which means nothing without the cluster.
     const Result<Moment> moment = parse_moment(flags.at, wall_ms());
@@ -42,10 +62,7 @@ Result<VaultOrder> order_of(const FromVaultOptions& flags) {
     order.until_ms = moment->time_ms;
   }
   DFS_VALUE(order.kit, read_kit(flags.kit, flags.passphrase_file));
-  if (!flags.endpoint.empty()) order.kit.place.endpoint = flags.endpoint;
-  if (!flags.key_file.empty()) {
-    DFS_VALUE(order.kit.key, read_vault_key(flags.key_file));
-  }
+  DFS_CHECK(amend_kit(flags, order.kit));
   return order;
 }
 
@@ -61,9 +78,15 @@ Result<bool> must_load(const ServerPlan& plan) {
   }
   if (awaits || !flags.is_given()) return awaits;
   if (plan.home.is_new() && plan.home.used_directory().empty()) return true;
-  if (state.from_vault && state.rehearses == flags.rehearses()) return false;
-  return Error{Code::invalid, home + " has " + (state.rehearses ? "a rehearsal" : "a cluster") +
-                                  " already; --from-vault needs empty data directories"};
+  const std::string has =
+      home + " has " + (state.rehearses ? "a rehearsal" : "a cluster") + " already" +
+      (state.from_vault ? ", from the point of " + human_time(state.vault_point_ms) : "");
+  const std::string& at = flags.order.empty() ? flags.at : flags.order.front().at;
+  if (!state.from_vault || state.rehearses != flags.rehearses() || state.vault_at != at) {
+    return Error{Code::invalid, has + "; --from-vault needs empty data directories"};
+  }
+  std::cout << has << "; the server passes over --from-vault" << std::endl;
+  return false;
 }
 
 // A forgotten --rehearse would end the backup of a healthy cluster.
@@ -138,6 +161,8 @@ Result<void> plan_from_vault(ServerPlan& plan) {
     state.card = {};
     state.from_vault = state.invites_itself = state.is_alone = true;
     state.rehearses = plan.vault->order.rehearses;
+    state.vault_at = plan.vault->order.at;
+    state.vault_point_ms = plan.vault->found.name.time_ms;
     plan.keys = plan.vault->found.point.keys;
   }
   if (!state.rehearses) return {};

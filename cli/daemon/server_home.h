@@ -31,9 +31,11 @@ struct ServerState {
   bool from_vault = false;                // it has begun with --from-vault
   bool awaits_vault = false;              // and has not loaded its point yet
   bool rehearses = false;
+  std::string vault_at = {};  // the flag --at of that start
+  int64_t vault_point_ms = 0;
   DFS_FIELDS(format, founding, card, invited_by, gateway_key, is_only_head, saves, address,
              interface, is_alone, servers, was_head, invites_itself, rebuilds, from_vault,
-             awaits_vault, rehearses)
+             awaits_vault, rehearses, vault_at, vault_point_ms)
 };
 
 class ServerHome {

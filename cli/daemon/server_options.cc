@@ -104,11 +104,11 @@ Result<void> check_server_options(const DaemonOptions& server) {
         Code::usage,
         "--from-vault goes without --join, --found yes, --restore, --restore-from and --rebuild"};
   }
-  const std::string texts = vault.passphrase_file + vault.at + vault.key_file + vault.endpoint;
+  const std::string texts = vault.passphrase_file + vault.at + vault.key_file + vault.address +
+                            vault.endpoint + vault.region + vault.ca_file;
   if (!vault.is_given() && (vault.rehearse || !texts.empty())) {
     return {Code::usage,
-            "--rehearse, --at, --passphrase-file, --vault-key-file and --vault-endpoint need "
-            "--from-vault KIT"};
+            "--rehearse, --at, --passphrase-file and the flags --vault-… need --from-vault KIT"};
   }
   whole.monitor.restore = whole.monitor.restore_from = whole.monitor.rebuild = "";
   whole.brokers.clear();

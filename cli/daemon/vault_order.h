@@ -13,7 +13,8 @@ struct VaultOrder {
   VaultKit kit = {};
   int64_t until_ms = INT64_MAX;
   bool rehearses = false;
-  DFS_FIELDS(kit, until_ms, rehearses)
+  std::string at = {};  // as it was typed
+  DFS_FIELDS(kit, until_ms, rehearses, at)
 };
 
 struct FromVaultOptions {
@@ -24,8 +25,11 @@ struct FromVaultOptions {
   std::string passphrase_file = {};
   std::string at = {};
   bool rehearse = false;
-  std::string key_file = {};  // these two replace what the kit says
+  std::string key_file = {};  // these five replace what the kit says
+  std::string address = {};
   std::string endpoint = {};
+  std::string region = {};
+  std::string ca_file = {};
   std::vector<VaultOrder> order = {};  // at most one, which dfsd setup has left
 };
 

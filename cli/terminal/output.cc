@@ -198,7 +198,8 @@ std::string device_text(uint64_t device) {
 std::string counted(uint64_t count, std::string_view one) {
   std::string text = std::to_string(count) + " ";
   if (count == 1) return text.append(one);
-  if (one.ends_with("y")) return text.append(one.substr(0, one.size() - 1)).append("ies");
+  if (one.ends_with("y") && !one.ends_with("ey") && !one.ends_with("ay"))
+    return text.append(one.substr(0, one.size() - 1)).append("ies");
   return text.append(one).append("s");
 }
 

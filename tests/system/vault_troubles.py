@@ -1,5 +1,6 @@
 """The vault with wrong input, an absent or damaged bucket, and two clusters that want it."""
 import glob
+import os
 import re
 import socket
 
@@ -41,16 +42,23 @@ def wrong_input_makes_no_vault(t, site, vault):
             ({"passphrase_file": short}, 1, "at least 8 characters"),
             ({"kit": short}, 1, "is no kit of this vault"),
             ({"kit": f"{site.directory}/data/server-1/kit"}, 1, "lost with the cluster"),
-            ({"keep": "0s"}, 2, "between 1s and 100 years")):
+            ({"keep": "0s"}, 2, "between 1s and 100 years"),
+            ({"keep": "12m"}, 2, "365d for 12 months"),
+            ({"every": "1h"}, 1, "give a longer --patience")):
         check_says(vault.add(site, wanted, **changed).err, words)
         check_equal(site.status()["vault"]["role"], "", f"the vault after {changed}")
+        check(not os.path.exists(vault.kit), f"there is a kit after {changed}")
 
 
 def wrong_input_restores_nothing(t, vault):
     fresh, passphrase = Site(t), vault.restoring[2:]
     wrong = write_bytes(t.path("wrong-passphrase"), b"another passphrase")
     cut = write_bytes(t.path("cut.kit"), read_bytes(vault.kit)[:-150])
+    edited = write_bytes(t.path("edited.kit"), read_bytes(vault.kit).replace(b"s3://", b"s3://a"))
     for flags, wanted, words in (
+            (("--from-vault", edited, *passphrase), 2, "with --vault-address"),
+            ((*vault.restoring, "--vault-address", "s3://backup/none"), 3, "no vault at"),
+            ((*vault.restoring, "--vault-ca-file", certificate(t, "other")), 2, "--vault-ca-file"),
             (("--from-vault", wrong, *passphrase), 2, "this is no kit"),
             (("--from-vault", cut, *passphrase), 6, "damaged or cut off"),
             (("--from-vault", vault.kit, "--passphrase-file", wrong), 5, "does not open this kit"),
@@ -150,7 +158,9 @@ def a_check_mends_a_vault_and_a_restore_names_what_it_lacks(t):
     site.ctl("rm", "/scratch/file")
     site.ctl("history", "forget", "/")
     vault.put(first, good)
-    site.begin("vault", "check").wait()
+    checking = site.begin("vault", "check")
+    checking.wait()
+    check_says(checking.out, " keys listed")
     check_equal(site.get_bytes("/first"), make_bytes(2 * MIB, 0), "the file after the repair")
 
 
@@ -169,6 +179,9 @@ def a_rehearsal_only_reads_a_vault_and_a_restore_takes_it_over_and_prunes(t):
     check(drill.status()["cluster"] != site.status()["cluster"], "a rehearsal has its id")
     check_equal(drill.get_bytes("/read"), make_bytes(2 * MIB, 0), "a file in the rehearsal")
     drill.put_bytes(make_bytes(2 * MIB, 2), "/new")
+    drill.servers[0].end()
+    check_says(drill.refusal(*vault.restoring, "--rehearse", "--at", "1s ago", wanted=2),
+               "has a rehearsal already, from the point of")
     drill.restart(0)
     check_says(drill.ctl("vault", "prune", wanted=5).err, "does not write the vault")
     check_equal(drill.status()["vault"]["away_objects"], 1, "the objects that nobody has read")

@@ -111,7 +111,12 @@ Result<VaultKit> open_kit(std::string_view text, std::string_view passphrase) {
   DFS_VALUE(const WrappingKey key, key_of_kit(passphrase, *sealed));
   const Result<std::string> plain = unwrap(key, kKitFormat, sealed->kit.bytes);
   if (!plain) return Error{Code::denied, "the passphrase does not open this kit"};
-  return decode<VaultKit>(*plain);
+  DFS_VALUE(VaultKit kit, decode<VaultKit>(*plain));
+  if (is_kit_like(text, kit) && values["endpoint"] == std::vector{kit.place.endpoint}) return kit;
+  return Error{Code::invalid,
+               "the lines cluster, vault or endpoint of the kit were changed; they must be " +
+                   kit.cluster + ", " + kit.place.address + " and " + kit.place.endpoint +
+                   ". A restore takes another place with --vault-address and --vault-endpoint"};
 }
 
 bool is_kit_like(std::string_view text, const VaultKit& kit) {
@@ -137,13 +142,14 @@ Result<VaultKey> parse_vault_key(std::string_view text) {
   return VaultKey{names[0], {secrets[0]}};
 }
 
-Task<Result<VaultKit>> try_vault(Client& client, VaultPlace place, VaultKey key) {
-  const AddVault trial{.place = place, .key = key, .dry_run = true};
+Task<Result<VaultKit>> try_vault(Client& client, AddVault trial) {
+  trial.dry_run = true;
   DFS_AWAIT_VALUE(const VaultChanged tried, ask_within(client, trial, kBucketTrialMax));
   const ExportKeys request;
   DFS_AWAIT_VALUE(const SavedKeys saved, ask_monitor(client, request));
-  place.address = tried.address;
-  co_return VaultKit{std::move(place), std::move(key), tried.cluster, saved.keys.sealing_secret};
+  trial.place.address = tried.address;
+  co_return VaultKit{std::move(trial.place), std::move(trial.key), tried.cluster,
+                     saved.keys.sealing_secret};
 }
 
 Task<Result<void>> add_vault(Client& client, VaultKit kit, AddVault wanted) {

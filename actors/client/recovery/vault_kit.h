@@ -34,7 +34,7 @@ bool is_kit_like(std::string_view text, const VaultKit& kit);
 Result<VaultKey> parse_vault_key(std::string_view text);
 
 // Has the leader try the bucket, and returns the kit for it. The cluster does not change.
-Task<Result<VaultKit>> try_vault(Client& client, VaultPlace place, VaultKey key);
+Task<Result<VaultKit>> try_vault(Client& client, AddVault trial);
 // Gives the cluster the vault of a kit, with the settings of `wanted`. `invalid` if the kit is that
 // of another cluster.
 Task<Result<void>> add_vault(Client& client, VaultKit kit, AddVault wanted);

@@ -11,7 +11,8 @@ Answered download_vault_kit(Call call) {
   DFS_AWAIT_VALUE(const VaultKitOrder order, body_as<VaultKitOrder>(call));
   const VaultPlace place{order.address, order.endpoint, order.region, order.authorities};
   const VaultKey key{order.access_key, {order.secret_key}};
-  DFS_AWAIT_VALUE(const VaultKit kit, try_vault(call.client(), place, key));
+  const AddVault trial{place, key};
+  DFS_AWAIT_VALUE(const VaultKit kit, try_vault(call.client(), trial));
   const auto text = std::make_shared<Result<std::string>>(std::string());
   const std::function<void()> seal = [text, kit, passphrase = order.passphrase] {
     *text = kit_text(kit, passphrase);

@@ -172,8 +172,10 @@ Task<JobStep> Mover::carry(Pass* pass, MoveBatch batch, JobGate* gate) {
   for (const MoveBatch::Item& item : batch.items) {
     const Result<Arrival> arrival = arrival_of(rows, item.move);
     if (!arrival || *arrival == Arrival::stayed) {
-      done.outcome = carried ? Error{Code::conflict, "some content has changed its place meanwhile"}
-                             : carried.error();
+      done.outcome =
+          carried ? Error{Code::conflict,
+                          "some content has changed its place meanwhile, or is still in the vault"}
+                  : carried.error();
     } else if (*arrival == Arrival::arrived) {
       ++done.deleted;
       done.deleted_bytes += item.bytes;

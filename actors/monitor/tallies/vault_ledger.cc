@@ -43,7 +43,9 @@ void VaultLedger::count(const SavedRow& row, int sign) {
 
 void VaultLedger::count(const ObjectRow& object, int sign) {
   if (object.absence == Absence::in_vault) vault_.away.add(object.size, sign);
-  if (object.absence == Absence::lost) vault_.lost.add(object.size, sign);
+  // A new vault has not counted what the restore from the former one has lost.
+  const bool is_counted = sign > 0 || (vault_.lost.objects > 0 && vault_.lost.bytes >= object.size);
+  if (object.absence == Absence::lost && is_counted) vault_.lost.add(object.size, sign);
 }
 
 Result<void> VaultLedger::store(ObjectId id, const std::optional<SavedRow>& row) {

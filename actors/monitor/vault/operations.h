@@ -14,6 +14,8 @@ Result<VaultChanged> set_pool_vault(VersionedRows& rows, const SetPoolVault& req
 Result<Pruned> clear_vault(VersionedRows& rows, const ClearVault& command);
 // `exists` if the cluster has a vault at another address.
 Result<void> check_same_vault(Rows& rows, const VaultPlace& place);
+// Times of 0 become those of the present vault, or the defaults. `invalid` if they do not fit.
+Result<void> complete_vault_times(Rows& rows, VaultSettingsRow& settings);
 
 // note_progress.cc
 Result<Done> note_writer(VersionedRows& rows, const NoteWriter& command);

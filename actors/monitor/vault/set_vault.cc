@@ -29,6 +29,18 @@ Result<void> check_same_vault(Rows& rows, const VaultPlace& place) {
                                  ", and it can have only one; run dfsctl vault remove first"};
 }
 
+Result<void> complete_vault_times(Rows& rows, VaultSettingsRow& settings) {
+  DFS_VALUE(const auto former, rows.get<VaultSettingsRow>(keys::kVaultSettings));
+  const VaultSettingsRow before = former.value_or(VaultSettingsRow());
+  take_time(settings.keep_ms, before.keep_ms, kVaultKeepMsDefault);
+  take_time(settings.every_ms, before.every_ms, kVaultEveryMsDefault);
+  take_time(settings.patience_ms, before.patience_ms, kVaultPatienceMsDefault);
+  if (settings.patience_ms > settings.every_ms) return {};
+  return {Code::invalid,
+          "the patience must be longer than the time between two points; give a longer --patience, "
+          "or a shorter --every"};
+}
+
 Result<VaultChanged> keep_vault(VersionedRows& rows, const KeepVault& command) {
   VaultSettingsRow settings = command.settings;
   DFS_CHECK(check_same_vault(rows, settings.place));
@@ -38,12 +50,7 @@ Result<VaultChanged> keep_vault(VersionedRows& rows, const KeepVault& command) {
   }
   DFS_VALUE(const auto former, rows.get<VaultSettingsRow>(keys::kVaultSettings));
   const VaultSettingsRow before = former.value_or(VaultSettingsRow());
-  take_time(settings.keep_ms, before.keep_ms, kVaultKeepMsDefault);
-  take_time(settings.every_ms, before.every_ms, kVaultEveryMsDefault);
-  take_time(settings.patience_ms, before.patience_ms, kVaultPatienceMsDefault);
-  if (settings.patience_ms <= settings.every_ms) {
-    return Error{Code::invalid, "the patience must be longer than the time between two points"};
-  }
+  DFS_CHECK(complete_vault_times(rows, settings));
   settings.begun_ms = found ? before.begun_ms : rows.time_ms();
   if (found) settings.token = before.token;
   VaultRow vault = found.value_or(VaultRow{.checked_ms = rows.time_ms()});
@@ -65,10 +72,10 @@ Result<VaultChanged> remove_vault(VersionedRows& rows, const RemoveVault&) {
     return Error{Code::conflict,
                  "this cluster is a rehearsal, and reads its content from the vault"};
   }
-  if (vault.away.objects > 0 || vault.lost.objects > 0) {
+  if (vault.away.objects > 0) {
     return Error{Code::conflict,
                  "the restore has not brought all content home; dfsctl vault status --wait waits "
-                 "for that, and names the files that are lost"};
+                 "for that"};
   }
   DFS_VALUE(const auto settings, rows.require<VaultSettingsRow>(keys::kVaultSettings));
   vault.role = VaultRole::removed;

@@ -34,10 +34,6 @@ std::vector<std::string> ailments_of(const VaultStatus& vault) {
                       counted_text(vault.unreadable_objects, "object") +
                       " that no node gives; dfsctl fsck names the files");
   }
-  if (vault.lost_objects > 0) {
-    reasons.push_back("the restore could not bring " + counted_text(vault.lost_objects, "object") +
-                      " back; dfsctl vault check names the files");
-  }
   return reasons;
 }
 
@@ -131,6 +127,9 @@ Result<VaultStatus> VaultJobs::status_of(Rows& rows, const std::optional<VaultRo
   status.lost_objects = row->lost.objects;
   status.bytes_per_second = connection_.bytes_per_second();
   status.trouble = fetcher_.trouble();
+  if (writes && row->away.objects > 0 && settings_of(world_.head.table, job::kFetch).paused) {
+    status.trouble = "the job fetch is paused";
+  }
   if (!writes) return status;
   if (writer_.lag().has_change_after(row->point.index)) status.age_ms = writer_.lag().age_ms();
   status.current = row->point.index >= row->revised && connection_.has_claim(*row) &&
@@ -149,6 +148,12 @@ Result<std::vector<std::string>> VaultJobs::add_to(Rows& rows, ClusterStatus& st
   DFS_VALUE(const auto row, vault_of(rows));
   DFS_VALUE(status.vault, status_of(rows, row));
   DFS_VALUE(const ShapesRow shapes, shapes_of(rows));
+  // A snapshot may name such an object for a year. The health must tell of new troubles meanwhile.
+  if (status.vault.lost_objects > 0) {
+    status.warnings.push_back("the restore could not bring " +
+                              counted_text(status.vault.lost_objects, "object") +
+                              " back; dfsctl vault check names the files");
+  }
   const bool is_drill = row && row->role == VaultRole::rehearsal;
   if (is_drill) {
     status.warnings.emplace_back("this cluster is a rehearsal; nothing saves what is written here");

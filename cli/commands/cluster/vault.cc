@@ -32,15 +32,15 @@ struct VaultAddOptions {
 
 // The cluster gets the vault only when the kit is safe. A vault without a kit would be useless.
 Result<VaultKit> set_vault_up(Context& context, const VaultAddOptions& options) {
-  VaultPlace place = options.request.place;
+  AddVault trial = options.request;
   DFS_CHECK(check_place_of_key_copy(options.kit));
-  DFS_VALUE(const VaultKey key, read_vault_key(options.key_file));
+  DFS_VALUE(trial.key, read_vault_key(options.key_file));
   if (!options.ca_file.empty()) {
-    DFS_VALUE(place.authorities, read_text_file(options.ca_file));
+    DFS_VALUE(trial.place.authorities, read_text_file(options.ca_file));
   }
-  if (const char* why = AddVault{place, key}.invalid()) return Error{Code::usage, why};
+  if (const char* why = trial.invalid()) return Error{Code::usage, why};
   DFS_VALUE(VaultKit kit, context.session().run<VaultKit>(
-                              [&](Client& client) { return try_vault(client, place, key); }));
+                              [&](Client& client) { return try_vault(client, trial); }));
   DFS_VALUE(const std::string passphrase, read_passphrase(options.passphrase_file, true));
   DFS_CHECK(write_kit(options.kit, kit, passphrase));
   DFS_CHECK(context.session().run<void>(
@@ -94,9 +94,10 @@ int name_lost_files(Context& context) {
   if (!checked) return context.fail("", checked.error());
   if (told.empty()) return context.status();
   return context.fail(
-      "", {Code::corrupt, "the vault lacks the content of " + counted(told.size(), "file") +
-                              "; remove them, or repair the bucket and run dfsctl "
-                              "vault check"});
+      "", {Code::corrupt,
+           "the vault lacks the content of " + counted(told.size(), "file") +
+               "; repair the bucket and run dfsctl vault check, or remove them and run dfsctl "
+               "history forget"});
 }
 
 // Ends when the vault has all changes from before the call, and a restore has all content home.
@@ -215,7 +216,10 @@ int vault_remove(Context& context) {
 }
 
 void add_vault_time(Command command, const char* name, uint64_t& ms, const char* help) {
-  const auto read = [&ms](const std::string& text) -> Result<void> {
+  const auto read = [&ms, name](const std::string& text) -> Result<void> {
+    // The --keep of a schedule counts months with this letter.
+    if (name == std::string_view("--keep") && text.ends_with('m'))
+      return {Code::usage, "m would mean minutes here; give days, such as 365d for 12 months"};
     DFS_VALUE(const Duration time, parse_duration(text));
     ms = static_cast<uint64_t>(time / std::chrono::milliseconds(1));
     if (ms >= kVaultTimeMsMin && ms <= kVaultTimeMsMax) return {};

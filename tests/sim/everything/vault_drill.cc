@@ -146,8 +146,9 @@ bool VaultDrill::await_home() {
     const auto is_stand_in = [](const PoolView& pool) {
       return !pool.retired && pool.name.find(".restored-") != pool.name.npos;
     };
-    return now.vault.away_objects == 0 && now.warnings.empty() && now.groups_degraded == 0 &&
-           std::ranges::none_of(now.pools, is_stand_in);
+    return now.vault.away_objects == 0 &&
+           now.warnings.size() == (now.vault.lost_objects > 0 ? 1 : 0) &&
+           now.groups_degraded == 0 && std::ranges::none_of(now.pools, is_stand_in);
   });
 }
 

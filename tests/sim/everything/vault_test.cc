@@ -222,6 +222,14 @@ TEST_SUITE("sim") {
     CHECK(site.must(site.stage.client().fsck({})).in_vault == 5);
     CHECK(site.stage.await(ask_monitor(site.stage.client(), RemoveVault{})).code() ==
           Code::conflict);
+    CHECK(site.status().vault.trouble == "the job fetch is paused");
+
+    // Another endpoint leads to an empty bucket.
+    site.drill.watch.reset();
+    bucket.keys.clear();
+    const AddVault elsewhere{{"s3://sim/zdfs", "http://empty.invalid"}, {"owner", {"secret"}}};
+    CHECK(site.stage.await(ask_monitor(site.stage.client(), elsewhere)).code() == Code::conflict);
+    CHECK(site.status().vault.away_objects == 5);
   }
 
   TEST_CASE("the nodes keep a dead object for the point under way") {
@@ -424,7 +432,7 @@ TEST_SUITE("sim") {
     };
     site.must(site.stage.client().fsck(options));
     CHECK(named == std::set<std::string>{"/damaged", "/tmp/old@s"});
-    CHECK(site.status().health == "degraded");
+    CHECK(site.status().warnings.front().find("could not bring 2 objects") != std::string::npos);
 
     damaged[100] ^= 1;
     site.check();
@@ -437,7 +445,15 @@ TEST_SUITE("sim") {
     }
     CHECK(site.has("/cold/b", noise_of(4)));
     CHECK(site.status().pools.front().replicas == 2);
+    CHECK(site.status().health == "ok");  // only a snapshot has the last lost file
     CHECK(audit(site.stage.cluster.monitors().front()->table()) == "");
+
+    site.ask(RemoveVault{});
+    rig.begin();
+    site.must(site.stage.client().delete_snapshot("s"));
+    site.ask(ForgetHistory{"/"});
+    site.stage.world.run_for(30s);
+    CHECK(site.status().vault.lost_objects == 0);
   }
 
   TEST_CASE("an object that no node gives holds the points up only for a while") {
