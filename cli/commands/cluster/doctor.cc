@@ -48,11 +48,9 @@ int doctor(Context& context) {
 void declare_doctor_command(Command dfsctl) {
   dfsctl.add("doctor", "check the set-up, and say how to mend it", {"dfsctl doctor"})
       .notes(
-          "It checks ports, clocks, versions, settings, copies, tokens and certificates, the "
-          "archive,\n"
-          "the vault, the keys and the disks. It ends with 1 if it finds a problem, and with 0 if "
-          "it\n"
-          "finds only warnings.")
+          "It checks ports, clocks, versions, settings, copies, tokens and certificates,\n"
+          "the archive, the vault, the schedules, the keys and the disks. It ends with 1\n"
+          "if it finds a problem, and with 0 if it finds only warnings.")
       .runs(doctor);
 }
 const Registration kDoctorCommand(Section::cluster, {"doctor"}, declare_doctor_command);

@@ -157,8 +157,8 @@ void declare_snapshot_commands(Command dfsctl) {
   scheduling.flag("--remove", planned.removes, "end the schedule; its snapshots stay")
       .excludes(keep);
   scheduling.notes(
-      "The first snapshot of each period stays. Periods are those of UTC. A schedule deletes only "
-      "the snapshots that it has made.");
+      "The first snapshot of each period stays. Periods are those of UTC.\n"
+      "A schedule deletes only the snapshots that it has made.");
 
   Command deleting = snapshot.add("delete", "keep no longer what only a snapshot keeps",
                                   {"dfsctl snapshot delete monday"});

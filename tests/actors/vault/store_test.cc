@@ -107,7 +107,8 @@ TEST_SUITE("vault") {
     now_ms = 1;
     CHECK(reader.find(INT64_MAX)->name.index == 90);
     CHECK(reader.find(2999)->name.index == 20);
-    CHECK(reader.find(999).error().text.ends_with("is of 1970-01-01T00:00:01.000Z"));
+    CHECK(reader.find(999).error().text.find("is of 1970-01-01T00:00:01.000Z. ") !=
+          std::string::npos);
     bucket.keys[point_name({2, 90, 3000})] = "damaged";
     CHECK(reader.find(INT64_MAX).error().text.ends_with("--at 1970-01-01T00:00:02.000Z"));
     bucket.refuses = [](const std::string&) { return true; };

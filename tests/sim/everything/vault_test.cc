@@ -6,6 +6,7 @@
 #include "actors/client/fsck.h"
 #include "actors/client/memory_files.h"
 #include "messages/cluster/moves.h"
+#include "messages/cluster/space.h"
 #include "messages/reasons.h"
 #include "tests/sim/checkers.h"
 #include "tests/sim/everything/vault_drill.h"
@@ -281,7 +282,8 @@ TEST_SUITE("sim") {
       site.put("/busy", noise_of(minute));
       CHECK(site.stage.world.now() - before < 200ms);
       site.stage.world.run_for(1min);
-      CHECK(site.status().content.dead <= 1);  // that of the attempt under way
+      // The file, and perhaps its former content for the attempt under way.
+      for (const NodeStatus& node : site.status().nodes) CHECK(node.heartbeat.blocks <= 2);
     }
     CHECK(site.status().health == "degraded");
     bucket.refuses = nullptr;
