@@ -3,11 +3,13 @@ import glob
 import os
 import re
 import socket
+import time
 
 from gateway_client import log_in_administrator
 from marks import mostly_waits
 from outside_servers import certificate
 from people import administrator
+from python_package import client_of
 from s3_client import metric, s3_of
 from support import (MIB, ROOT, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
@@ -177,7 +179,10 @@ def a_rehearsal_only_reads_a_vault_and_a_restore_takes_it_over_and_prunes(t):
                             own_line.url)
     check(drill.fingerprint() != site.fingerprint(), "a rehearsal has the key of the cluster")
     check(drill.status()["cluster"] != site.status()["cluster"], "a rehearsal has its id")
-    check_equal(drill.get_bytes("/read"), make_bytes(2 * MIB, 0), "a file in the rehearsal")
+    # A reader waits beyond its deadline while the content comes.
+    own_line.fault = lambda _, key: time.sleep(3) if key.startswith("objects/") else None
+    reader = client_of(t, drill, ticket=administrator(drill).ticket(), timeout=1)
+    check_equal(reader.read("/read"), make_bytes(2 * MIB, 0), "a file in the rehearsal")
     drill.put_bytes(make_bytes(2 * MIB, 2), "/new")
     drill.servers[0].end()
     check_says(drill.refusal(*vault.restoring, "--rehearse", "--at", "1s ago", wanted=2),
