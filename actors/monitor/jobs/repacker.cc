@@ -8,6 +8,19 @@
 
 namespace dfs {
 
+namespace {
+
+uint32_t most_directories(const Leadership& head) {
+  uint32_t most = 1;
+  for (const NodeView& node : head.cluster.map().nodes) {
+    if (const Heartbeat* told = head.members.last(node.node))
+      most = std::max(most, told->directories);
+  }
+  return most;
+}
+
+}  // namespace
+
 JobPace Repacker::pace() const {
   JobPace pace = pace_of_packs(head_, std::chrono::seconds(5));
   pace.pause = JobPace().pause;  // a step may only skip the packs of other pools
@@ -40,7 +53,8 @@ Task<Result<JobStep>> Repacker::merge(PoolId id, JobGate& gate, JobStep done) {
   const Result<uint64_t> largest =
       room.largest_block(copies_to_replace(head_.cluster, pool, Replacement::repack));
   if (!largest) co_return done;
-  choice.room = *largest;
+  // A pack must fit into one directory. A refusal would make the node count as full for a minute.
+  choice.room = *largest / most_directories(head_);
   DFS_CO_VALUE(const std::vector<OldPack> packs, packs_to_merge(rows, choice));
   if (packs.empty()) co_return done;
   const PackDraft draft{.pool = id};
