@@ -38,6 +38,13 @@ Done put_zeros(Client& client, std::string path, uint64_t bytes) {
   co_return Result<void>();
 }
 
+// Nodes delete nothing that the archive lacks, and it may still wait for a lost answer.
+Done expect_fresh_archive(Client& client) {
+  DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
+  if (status.archive.age_ms <= 3000) co_return Result<void>();
+  co_return Error{Code::busy, "the archive is old: " + to_json(status.archive)};
+}
+
 Done expect_no_work(Client& client) {
   DFS_AWAIT_VALUE(const TaskList list, client.tasks());
   for (const TaskView& task : list.tasks) {
@@ -103,6 +110,7 @@ Done release_tasks(Stage& stage) {
 // The cluster counts as full when it still refuses after a pause. Else dead blocks of the users
 // make room by chance.
 Done thin_out_full_cluster(Stage& stage) {
+  DFS_AWAIT_OK(eventually(stage, [&] { return expect_fresh_archive(stage.client()); }));
   for (int round = 0; round < 3; ++round) {
     DFS_AWAIT_OK(forget_all_history(stage));
     DFS_AWAIT(sleep(stage.client().bus(), std::chrono::seconds(3)));
