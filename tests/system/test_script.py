@@ -46,7 +46,7 @@ def last_lines(t, stand_ins, *command, wanted=0):
 
 @test
 def test_sh_counts_skipped_tests_and_says_why(t):
-    check_equal(last_lines(t, ALL_RUN, "deploy/test.sh"), ["24 passed, 0 failed, 0 skipped"],
+    check_equal(last_lines(t, ALL_RUN, "deploy/test.sh"), ["25 passed, 0 failed, 0 skipped"],
                 "the end")
     check_equal(last_lines(t, ALL_RUN | SOME_CANNOT, "deploy/test.sh", "--quick"),
                 ["skipped:",
@@ -57,12 +57,12 @@ def test_sh_counts_skipped_tests_and_says_why(t):
                  "  old-kernel: needs root",
                  "  system: a_mount: needs root",
                  "  unit: a clock: no namespaces",
-                 "40 passed, 0 failed, 7 skipped"], "the end")
+                 "42 passed, 0 failed, 7 skipped"], "the end")
 
 
 @test
 def ci_adds_up_both_layers_and_fails_on_a_skip(t):
-    check_equal(last_lines(t, ALL_RUN, ".ci/run")[-1], "71 passed, 0 failed", "the end")
+    check_equal(last_lines(t, ALL_RUN, ".ci/run")[-1], "74 passed, 0 failed", "the end")
     lacking = {"tests/differential/old_kernel.sh": "exit 2"}
-    check_equal(last_lines(t, ALL_RUN | lacking, ".ci/run", wanted=1)[-1], "70 passed, 1 failed",
+    check_equal(last_lines(t, ALL_RUN | lacking, ".ci/run", wanted=1)[-1], "73 passed, 1 failed",
                 "the end with a skip")
