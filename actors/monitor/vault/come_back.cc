@@ -30,6 +30,17 @@ Result<void> forget_nodes(VersionedRows& rows, const ClusterView& cluster) {
   return {};
 }
 
+// A new node gets a block of an earlier object only while that has a row. So a block without one is
+// dead, and no remnant that a person must judge.
+Result<void> settle_earlier_objects(VersionedRows& rows, ObjectId next) {
+  DFS_VALUE(const auto found, rows.get<ContentRow>(keys::content()));
+  ContentRow content = found.value_or(ContentRow());
+  content.unknown_below = 0;
+  content.settled = next;
+  rows.put(keys::content(), content);
+  return {};
+}
+
 Result<void> set_absence(VersionedRows& rows, ObjectId id, Absence from, Absence to) {
   DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(id)));
   if (!row || row->state != ObjectState::live || row->absence != from) return {};
@@ -45,6 +56,7 @@ Result<Done> leave_machines(VersionedRows& rows, const LeaveMachines& command) {
   DFS_CHECK(forget_nodes(rows, view));
   DFS_CHECK(lose_shapes(rows, view));
   DFS_VALUE(ClusterRow cluster, rows.require<ClusterRow>(keys::cluster()));
+  DFS_CHECK(settle_earlier_objects(rows, cluster.next_object));
   cluster.cluster = command.cluster;
   cluster.grows = false;  // lose_shapes() has noted that
   DFS_VALUE(VaultRow vault, require_vault(rows));

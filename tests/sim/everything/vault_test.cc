@@ -193,6 +193,10 @@ TEST_SUITE("sim") {
     CHECK(site.has("/kept", noise_of(2), {.snapshot = "s"}));
     CHECK(site.get("/gone", {second}).code() == Code::expired);
     CHECK(site.status().vault.lost_objects == 0);
+    // A node may ask about a block when the heads have forgotten its dead object.
+    const ObjectId without_row = site.must(site.stage.client().stat("/back")).object + 100;
+    CHECK(site.ask(JudgeBlocks{0, {{without_row, 0, 0}}}).verdicts.front().verdict ==
+          Verdict::dead);
     CHECK(audit(site.stage.cluster.monitors().front()->table()) == "");
   }
 
