@@ -1,5 +1,6 @@
 #include "actors/vault/points.h"
 
+#include <algorithm>
 #include <array>
 #include <ctime>
 #include <tuple>
@@ -41,7 +42,9 @@ Result<FoundPoint> PointReader::find(int64_t until_ms) {
                     "deleted. In a bucket with versions, remove the delete markers"
               : "there is no vault at " + store_.address() + "; check the kit and the endpoint"};
   }
+  int64_t oldest_ms = INT64_MAX;  // of those that are too young
   for (auto name = points_.rbegin(); name != points_.rend(); ++name) {
+    if (name->time_ms > until_ms) oldest_ms = std::min(oldest_ms, name->time_ms);
     if (name->time_ms > until_ms) continue;
     Result<Point> point = patiently([&] { return store_.get_as<Point>(point_name(*name)); });
     if (point) return FoundPoint{*name, std::move(*point)};
@@ -49,11 +52,12 @@ Result<FoundPoint> PointReader::find(int64_t until_ms) {
     if (point.code() == Code::not_found) continue;
     return with_advice(point.error(), name->writer, name->index);
   }
-  return Error{Code::not_found,
-               "the vault " + store_.address() + " has no point as old as " +
-                   moment_text(until_ms) + "; its oldest one is of " +
-                   moment_text(points_.front().time_ms) +
-                   ". In a bucket with versions, remove the delete markers of older ones"};
+  const std::string lack = oldest_ms == INT64_MAX
+                               ? " lists points that are gone"
+                               : " has no point as old as " + moment_text(until_ms) +
+                                     "; its oldest one is of " + moment_text(oldest_ms);
+  return Error{Code::not_found, "the vault " + store_.address() + lack +
+                                    ". In a bucket with versions, remove the delete markers"};
 }
 
 Error PointReader::with_advice(Error error, uint64_t writer, LogIndex before) const {

@@ -218,8 +218,11 @@ class Run {
     std::erase_if(points, [this](const VaultPoint& point) { return point.time_ms < safe_ms_; });
     const int64_t until_ms = random.chance(0.5) ? random.pick(points).time_ms : INT64_MAX;
     const bool on_one = random.chance(0.7);
-    const Result<int64_t> state_ms =
-        drill_->restore(drill_->cluster(), on_one ? 1 : cluster_.storages().size(), until_ms);
+    const size_t nodes = on_one ? 1 : cluster_.storages().size();
+    Result<int64_t> state_ms = drill_->restore(drill_->cluster(), nodes, until_ms);
+    // A late request of the last prune may take an old point. The watch has judged that.
+    if (state_ms.code() == Code::not_found && drill_->watch->points().front().time_ms > until_ms)
+      state_ms = drill_->restore(drill_->cluster(), nodes);
     if (!state_ms) stage_.findings.fault("the restore fails: " + state_ms.error().describe());
     if (!state_ms) return false;
     stage_.count(until_ms == INT64_MAX ? "restores: from the vault"

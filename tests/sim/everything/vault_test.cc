@@ -196,7 +196,7 @@ TEST_SUITE("sim") {
     // A node may ask about a block when the heads have forgotten its dead object.
     const ObjectId without_row = site.must(site.stage.client().stat("/back")).object + 100;
     CHECK(site.ask(JudgeBlocks{0, {{without_row, 0, 0}}}).verdicts.front().verdict ==
-          Verdict::dead);
+          dfs::Verdict::dead);
     CHECK(audit(site.stage.cluster.monitors().front()->table()) == "");
   }
 
