@@ -119,8 +119,9 @@ Result<int64_t> VaultDrill::restore(const std::string& cluster, size_t nodes, in
   head.out_of_service = false;
   for (size_t i = 0; i < nodes; ++i) machines.storages()[i]->out_of_service = false;
   machines.start_all();
+  // The end of an earlier harm may start a further node.
   const auto has_nodes = [nodes](const ClusterStatus& now) {
-    return now.nodes.size() == nodes && now.groups_healthy + now.groups_degraded > 0;
+    return now.nodes.size() >= nodes && now.groups_healthy + now.groups_degraded > 0;
   };
   if (!await_status("the start after the restore", has_nodes))
     return Error{Code::timeout, "no start"};
