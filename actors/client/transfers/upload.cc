@@ -372,8 +372,7 @@ struct Upload::Reading {
 
   void run(uint64_t offset, size_t size) {
     uint8_t* const data = buffer->data();
-    std::copy(ahead.begin(), ahead.end(), data);
-    const size_t known = ahead.size();
+    const size_t known = ahead.copy(reinterpret_cast<char*>(data), ahead.size());
     got = source->read(offset + known, data + known, size - known);
     if (!got) return;
     stored = *got += known;
