@@ -10,7 +10,7 @@ from mounting import need_fuse, opened
 from support import ROOT, Failed, check, check_equal, read_bytes, test, write_bytes
 
 sys.path.append(os.path.join(ROOT, "tests"))
-from differential.linux import PAGE_BYTES, Mapping  # noqa: E402
+from differential.linux import PAGE_BYTES, SHOWS_SYSTEM_CALLS, Mapping  # noqa: E402
 from differential.one_mount import OneMount  # noqa: E402
 from differential.rig import PATIENT_HEADS  # noqa: E402
 from differential.runner import Runner  # noqa: E402
@@ -71,7 +71,11 @@ def check_snapshots(cluster, mount, top):
     mount.run("mkdir kept; echo old > kept/f")
     cluster.ctl("snapshot", "create", top[1:], top + "/kept")
     mount.run(f"""echo new > kept/f; cp kept/.snapshots/{top[1:]}/f kept/f; test $(cat kept/f) = old
-        if rm kept/.snapshots/*/f; then exit 1; fi; mkdir kept/.snapshots; rm -r kept""")
+        if rm kept/.snapshots/*/f; then exit 1; fi""")
+    # The mount must see the call, to tell a new name from a look at the hidden one.
+    made = mount.run("mkdir kept/.snapshots", wanted=0 if SHOWS_SYSTEM_CALLS else 1)
+    check(SHOWS_SYSTEM_CALLS or "File exists" in made.err, made.err)
+    mount.run("rm -r kept")
 
 
 @test
