@@ -152,6 +152,7 @@ export async function runs_a_bucket(person, api) {
   await in_dialog(person, "Restore");
   await is_closed(person);
   assert.equal(await api("GET", "files/s3/reports/a.txt"), "first");
+  await page.getByRole("row", { name: "a.txt" }).nth(2).waitFor(); // the list is drawn anew
   await press(person, "logs/", "link");
   await page.getByRole("row", { name: odd }).waitFor();
   await look_at(person, "versions-below");

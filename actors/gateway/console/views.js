@@ -42,12 +42,14 @@ export function show_view(main, name, view, signal) {
   else repeat(look, look_ms, signal);
 }
 
-// fill() replaces a button that changes. The focus goes to the button in its place.
+// fill() replaces a control that changes. The focus goes to the same link, or to the same place.
 function keep_focus(box, change) {
   const controls = () => [...box.querySelectorAll("a, button")];
   const place = controls().indexOf(document.activeElement);
+  const href = document.activeElement?.href;
   change();
-  if (place >= 0 && document.activeElement === document.body) controls()[place]?.focus();
+  if (place < 0 || document.activeElement !== document.body) return;
+  (controls().find((each) => href && each.href === href) ?? controls()[place])?.focus();
 }
 
 // For a list that comes in pages. Each visit of a view has its own `signal`, and so its own place.
