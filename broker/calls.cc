@@ -177,6 +177,7 @@ struct Calls::Patience {
   std::set<size_t> hopeless = {};        // brokers that will never take a connection
   Error last{Code::unavailable, "no attempt was made"};
   std::optional<Error> refusal = {};  // the answer to the latest attempt, if it got one
+  bool is_stranger = false;           // a broker did not know the key of this side
 
   // The deadline may end the last attempt before any broker could answer. That says nothing, so the
   // refusal before it stays the reason.
@@ -221,6 +222,7 @@ std::optional<Result<Envelope>> Calls::judge(Result<Envelope> reply, size_t inde
   const Code code = patience.last.code;
   if (!is_retryable(code) || code == Code::stale_map) return patience.last;
   patience.refusal = patience.last;
+  patience.is_stranger |= patience.last.has_reason(reason::kStranger);
   broker_ = index;  // it is alive
   // Elections are over by then: perhaps only this broker is cut off.
   const bool long_ago = bus_.now() - patience.start >= kNobodyThere;
@@ -336,11 +338,13 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline,
   std::string tried;
   for (const Link& broker : brokers) tried += (tried.empty() ? "" : ", ") + broker;
   const auto waited = duration_cast<milliseconds>(bus_.now() - patience.start).count();
-  co_return Error{last.code == Code::timeout ? Code::timeout : Code::unavailable,
-                  "`" + service + "` did not answer within " + std::to_string(waited) +
-                      " ms through broker " + tried + " (last: " + last.describe() +
-                      "); is the cluster running?",
-                  {{"service", service}, {"brokers", tried}}};
+  Error silence{last.code == Code::timeout ? Code::timeout : Code::unavailable,
+                "`" + service + "` did not answer within " + std::to_string(waited) +
+                    " ms through broker " + tried + " (last: " + last.describe() +
+                    "); is the cluster running?",
+                {{"service", service}, {"brokers", tried}}};
+  if (patience.is_stranger) silence.cause["reason"] = reason::kStranger;
+  co_return silence;
 }
 
 }  // namespace dfs

@@ -10,6 +10,7 @@
 #include "messages/cluster/archive.h"
 #include "messages/cluster/local_reads.h"
 #include "messages/dispatch.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -65,6 +66,7 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
     const Code code = peer == kUnknownPeer ? Code::unavailable : Code::denied;
     Error error{code, "this connection is not known to be that of `" + from + "`"};
     if (peer != kUnknownPeer) error.cause["known_as"] = peer;
+    if (peer == kUnknownPeer) error.cause["reason"] = reason::kStranger;
     return error;
   }
   const auto place = places_.find(from);

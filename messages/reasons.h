@@ -73,6 +73,7 @@ inline constexpr auto kCustomerKey = "customer-key";  // only the key of an S3 c
 
 // The cluster.
 inline constexpr auto kNoLeader = "no_leader";  // no head leads
+inline constexpr auto kStranger = "stranger";   // the broker does not know the sender's key
 inline constexpr auto kRestored = "restored";   // a restore of the heads has removed these events
 inline constexpr auto kConfirm = "confirm";     // the operator must confirm the step
 inline constexpr auto kNodes = "nodes";         // the agent may start no more nodes

@@ -6,6 +6,7 @@
 #include "messages/agents.h"
 #include "messages/events.h"
 #include "messages/grant_keys.h"
+#include "messages/reasons.h"
 
 namespace dfs::storage {
 
@@ -266,6 +267,9 @@ Task<void> Membership::fetch_keys(Duration deadline) {
   GetGrantKeys request{{signer_.verify_keys()}};
   Result<Answer<GetGrantKeys>> answer =
       DFS_AWAIT(calls_.ask<GetGrantKeys>("monitor", std::move(request), std::move(options)));
+  // A node that was removed may have missed the map that says so, and gets no further one.
+  const bool is_unknown = !answer && answer.error().has_reason(reason::kStranger);
+  if (is_unknown && deadline == kAskDeadline) join_again("the brokers do not know this node", true);
   if (!answer) co_return;
   GrantKeys& told = answer->message;
   pack_keys_.learn(std::move(told.transit_key.bytes));
@@ -307,11 +311,14 @@ void Membership::adopt(ClusterMap map) {
   if (!joined_ || joining_ || epoch() < joined_epoch_) return;
   const NodeView* const self = node(identity().node);
   if (self != nullptr && self->uuid == identity().uuid && self->endpoint == bus_.endpoint()) return;
-  bus_.log(Level::warn, "the map does not show this node; joining again",
-           {{"epoch", uint64_t{epoch()}}});
+  join_again("the map does not show this node", self == nullptr);
+}
+
+void Membership::join_again(const std::string& why, bool is_unknown) {
+  if (std::exchange(joining_, true)) return;
+  bus_.log(Level::warn, why + "; joining again", {{"epoch", uint64_t{epoch()}}});
   // Brokers with keys pass nothing on in the name of a node that the map does not have.
-  if (self == nullptr && !settings_.key.empty()) bus_.set_address("storage");
-  joining_ = true;
+  if (is_unknown && !settings_.key.empty()) bus_.set_address("storage");
   scope_.spawn(keep_joining());
 }
 

@@ -98,6 +98,7 @@ class Membership {
  private:
   Task<void> open_directories(std::function<void(Result<void>)> done);
   Task<void> keep_joining();
+  void join_again(const std::string& why, bool is_unknown);
   bool is_forgotten(const Error& error) const;
   void say_not_joined(const Error& error, bool forgotten);
   Task<void> look_for_token();

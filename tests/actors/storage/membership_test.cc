@@ -9,6 +9,7 @@
 
 #include "messages/agents.h"
 #include "messages/events.h"
+#include "messages/reasons.h"
 #include "tests/broker/fake_bus.h"
 #include "tests/sim/sim_disk.h"
 
@@ -214,6 +215,27 @@ TEST_SUITE("storage") {
     const auto joins = f.sent(Type::Join);
     REQUIRE(joins.size() == 1);
     f.answer(joins[0], ErrorReply::of({Code::denied, "gone", {{"reason", kNodeRemoved}}, 0}));
+    CHECK(f.refusals.size() == 1);
+  }
+
+  TEST_CASE("a removed node that has missed the last map asks the heads, and ends") {
+    Fixture f;
+    REQUIRE(f.open());
+    f.membership.join();
+    JoinReply welcome{4, kCluster, 0, 200};
+    welcome.grant_keys.bytes = GrantSigner(std::string(kGrantKeyBytes, 'k')).verify_keys();
+    f.answer(f.sent(Type::Join).at(0), welcome);
+    const Error unknown{Code::unavailable, "who is that", {{"reason", reason::kStranger}}};
+    const Error removed{Code::denied, "gone", {{"reason", kNodeRemoved}}};
+    for (int step = 0; step < 300 && f.refusals.empty(); ++step) {
+      f.bus.advance(milliseconds(100));
+      for (const FakeBus::Sent& each : f.bus.take_sent()) {
+        const Type type = each.envelope.header.type;
+        if (type != Type::GetGrantKeys && type != Type::Join) continue;
+        Envelope no = FakeBus::answer(each, ErrorReply::of(type == Type::Join ? removed : unknown));
+        (void)f.calls.receive(no);
+      }
+    }
     CHECK(f.refusals.size() == 1);
   }
 
