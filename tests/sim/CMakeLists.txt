@@ -126,6 +126,9 @@ dfs_test_suite(sim
 dfs_test_suite(sim_trees
   trees_test.cc
   LIBS dfs_simulation)
+dfs_test_suite(sim_volumes
+  volumes_test.cc
+  LIBS dfs_simulation dfs_volumes)
 dfs_test_suite(sim_everything
   everything/ledger_test.cc
   everything/simulation_test.cc

@@ -1,0 +1,6 @@
+dfs_library(dfs_volumes
+  departure.cc
+  provisioner.cc
+  volume_record.cc
+  volume_snapshots.cc)
+target_link_libraries(dfs_volumes PUBLIC dfs_client)

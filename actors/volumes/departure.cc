@@ -1,0 +1,58 @@
+#include "actors/volumes/departure.h"
+
+#include <algorithm>
+#include <set>
+
+#include "actors/client/maintenance.h"
+#include "messages/cluster/servers.h"
+
+namespace dfs::volumes {
+
+Result<void> check_rest(const ClusterStatus& status, const std::vector<NodeId>& leaving) {
+  std::set<std::string> machines;
+  uint64_t used = 0;
+  uint64_t room = 0;
+  for (const NodeStatus& node : status.nodes) {
+    used += node.heartbeat.used_bytes;
+    const bool stays = std::ranges::count(leaving, node.view.node) == 0;
+    if (!stays || node.view.state != NodeState::up || node.view.standing != NodeStanding::in)
+      continue;
+    machines.insert(node.view.host);
+    room += node.view.total_bytes / 100 * kDiskWarnPercent;
+  }
+  const std::string rest =
+      "only " + std::to_string(machines.size()) + " running servers would stay";
+  if (machines.size() < kGrownHeads) {
+    return {Code::too_few_nodes, rest + ", and a cluster needs 3; start the others first"};
+  }
+  for (const PoolView& pool : status.pools) {
+    const size_t needed = std::max<size_t>(pool.replicas, pool.code.slots());
+    if (pool.retired || needed <= machines.size()) continue;
+    return {Code::too_few_nodes, rest + ", and the pool " + pool.name + " needs " +
+                                     std::to_string(needed) + "; retire that pool first"};
+  }
+  if (used <= room) return {};
+  return {Code::no_space, rest + ", and they would be more than " +
+                              std::to_string(kDiskWarnPercent) +
+                              " % full; remove files, or give them larger disks"};
+}
+
+Task<Result<void>> retire_nodes(Client& client, std::function<bool(const NodeView&)> leaves,
+                                Duration wait) {
+  DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
+  std::vector<NodeId> leaving;
+  for (const NodeStatus& node : status.nodes) {
+    if (leaves(node.view)) leaving.push_back(node.view.node);
+  }
+  if (leaving.empty()) co_return Result<void>();
+  DFS_CO_CHECK(check_rest(status, leaving));
+  // They drain together, so that each block moves only once.
+  for (const NodeId node : leaving) DFS_AWAIT_OK(client.change_node(node, NodeAction::drain));
+  const Instant end = client.bus().now() + wait;
+  for (const NodeId node : leaving) {
+    DFS_AWAIT_OK(remove_drained_node(client, node, end - client.bus().now()));
+  }
+  co_return Result<void>();
+}
+
+}  // namespace dfs::volumes
