@@ -200,3 +200,5 @@ add_executable(mount.zdfs
 target_link_libraries(mount.zdfs PRIVATE dfs_commands dfs_fuse CLI11::CLI11)
 target_link_options(mount.zdfs PRIVATE LINKER:-z,now)  # see mount/libraries.h
 add_dependencies(dfsctl mount.zdfs)
+
+add_subdirectory(kube)

@@ -2,6 +2,7 @@
 # Installs the Debian 12 packages that ZDFS is built from; asks nobody when all are there.
 #
 #   packages.sh            what building and running needs
+#   packages.sh --kube     what the program zdfs-kube needs besides
 #   packages.sh --tests    what deploy/test.sh needs besides
 #   packages.sh --list     prints the names and installs nothing
 set -euo pipefail
@@ -15,6 +16,7 @@ build=(
   libldap-dev libjose-dev libjansson-dev libcsv-dev
   dpkg-dev file
 )
+kube=(libgrpc++-dev libprotobuf-dev protobuf-compiler protobuf-compiler-grpc)
 tests=(
   python3-zmq python3-msgpack python3-crc32c python3-cryptography python3-yaml
   python3-fsspec python3-pip python3-setuptools python3-wheel lintian
@@ -24,16 +26,18 @@ tests=(
   awscli s3cmd rclone restic python3-boto3 litmus cadaver davfs2 unzip systemd zsh fish
   openjdk-17-jdk-headless
   socat nginx caddy slapd ldap-utils user-mode-linux busybox-static e2fsprogs
+  python3-grpcio python3-protobuf nftables libseccomp2
 )
 
 wanted=("${build[@]}")
 list=no
 for argument in "$@"; do
   case $argument in
-    --tests) wanted+=("${tests[@]}") ;;
+    --kube) wanted+=("${kube[@]}") ;;
+    --tests) wanted+=("${kube[@]}" "${tests[@]}") ;;
     --list) list=yes ;;
     *)
-      echo "packages.sh: unknown argument $argument; there are --tests and --list" >&2
+      echo "packages.sh: unknown argument $argument; there are --kube, --tests and --list" >&2
       exit 2
       ;;
   esac

@@ -121,6 +121,7 @@ const std::vector<IncludeRule> kIncludeRules = {
      {"actors/mount/", "actors/client/", "broker/proc_folder.h", "broker/watching.h"},
      {"fuse_lowlevel"}},
     {"actors/mount/processes.", {"messages/", "actors/mount/", "broker/proc_folder.h"}, {}},
+    {"actors/volumes/", Words{"messages/", "actors/client/", "actors/volumes/"} + kSeams, {}},
     {"actors/agent/", Words{"messages/", "actors/agent/"} + kSeams + kShared, {}},
     // The door between blocking code and the client actor: it starts the actor's thread.
     {"actors/client/session.",
@@ -128,6 +129,7 @@ const std::vector<IncludeRule> kIncludeRules = {
          kSeams + kShared,
      {"zmq"}},
     {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI"}},
+    {"cli/kube/csi/", {"messages/", "broker/", "actors/volumes/", "cli/"}, {"grpc"}},
     {"cli/terminal/line_editor.", {"cli/"}, {"histedit"}},
     {"tests/", {""}, {""}},
 };
@@ -135,7 +137,7 @@ const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "C
                           "rocksdb",    "doctest",       "openssl", "sodium", "histedit",
                           "microhttpd", "fuse_lowlevel", "expat",   "gnutls", "unictype",
                           "uninorm",    "unistr",        "curl",    "ldap",   "jose",
-                          "jansson",    "csv",           "zstd"};
+                          "jansson",    "csv",           "zstd",    "grpc"};
 
 Complaints check_includes(const Files& files) {
   Complaints complaints;

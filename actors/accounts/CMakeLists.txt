@@ -48,17 +48,20 @@ dfs_library(dfs_accounts
   user_desk.cc)
 target_link_libraries(dfs_accounts PUBLIC dfs_account_machine dfs_bus PRIVATE unistring)
 
+pkg_check_modules(CURL REQUIRED libcurl)  # only its headers; ../common/libcurl.h loads it
+dfs_library(dfs_web_request
+  outside/web_request.cc)
+target_include_directories(dfs_web_request PRIVATE ${CURL_INCLUDE_DIRS})
+target_link_libraries(dfs_web_request PUBLIC dfs_messages PRIVATE ${CMAKE_DL_LIBS})
+
 # The clients of LDAP and OpenID Connect. Only dfsd links them.
 pkg_check_modules(OUTSIDE REQUIRED IMPORTED_TARGET ldap lber jose jansson)
-pkg_check_modules(CURL REQUIRED libcurl)  # only its headers; ../common/libcurl.h loads it
 dfs_library(dfs_outside
   outside/id_token.cc
   outside/ldap_connection.cc
   outside/ldap_directory.cc
   outside/ldap_people.cc
   outside/oidc_provider.cc
-  outside/web_identity.cc
-  outside/web_request.cc)
-target_include_directories(dfs_outside PRIVATE ${CURL_INCLUDE_DIRS})
-target_link_libraries(dfs_outside PUBLIC dfs_messages PkgConfig::OUTSIDE
-  PRIVATE dfs_cipher dfs_ticket Threads::Threads ${CMAKE_DL_LIBS})
+  outside/web_identity.cc)
+target_link_libraries(dfs_outside PUBLIC dfs_messages dfs_web_request PkgConfig::OUTSIDE
+  PRIVATE dfs_cipher dfs_ticket Threads::Threads)

@@ -51,8 +51,8 @@ std::vector<LocalMount> local_mounts() {
     if (type != "fuse.zdfs" && type != "fuse.mount.zdfs") continue;  // see mount_point.cc
     const auto lacks = [&](const char* flag) { return fields[5].find(flag) == std::string::npos; };
     mounts.push_back({path_of_source(without_octal_escapes(fields[fields.size() - 2])),
-                      without_octal_escapes(fields[4]), fields[2], lacks("nosuid"),
-                      lacks("nodev")});
+                      without_octal_escapes(fields[4]), fields[2], lacks("nosuid"), lacks("nodev"),
+                      fields[5].starts_with("ro")});
   }
   return mounts;
 }

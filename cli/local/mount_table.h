@@ -19,6 +19,7 @@ struct LocalMount {
   std::string device;  // "0:52"
   bool suid = false;
   bool dev = false;
+  bool read_only = false;
 };
 
 // The mounts of ZDFS. Neither function touches a mount, so both work when it is dead.

@@ -1,18 +1,19 @@
-# An image with the daemons and the client, from the Debian packages that this tree makes:
+# An image with the daemons, the client and zdfs-kube, from the Debian packages of this tree:
 #
 #   docker build -f deploy/container/Dockerfile -t zdfs .
 #   docker run -v zdfs:/var/lib/zdfs -p 8080:8080 -p 9000:9000 zdfs
 FROM debian:bookworm AS build
 WORKDIR /zdfs
 COPY deploy/packages.sh deploy/packages.sh
-RUN deploy/packages.sh
+RUN deploy/packages.sh --kube
 COPY . .
 RUN cmake --preset release && \
-    cmake --build --preset release --target dfsd dfsctl mount.zdfs zdfs && \
-    cpack --config build/release/CPackConfig.cmake -B /packages
+    cmake --build --preset release --target dfsd dfsctl mount.zdfs zdfs-kube && \
+    cpack --config build/release/CPackConfig.cmake -B /packages \
+      -D "CPACK_COMPONENTS_ALL=server;client;kube"
 
 FROM debian:bookworm-slim
-COPY --from=build /packages/zdfs-server_*.deb /packages/zdfs-client_*.deb /tmp/packages/
+COPY --from=build /packages/*.deb /tmp/packages/
 RUN apt-get update && \
     apt-get install -y --no-install-recommends /tmp/packages/*.deb curl && \
     rm -rf /tmp/packages /var/lib/apt/lists/* && \

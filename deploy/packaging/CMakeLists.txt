@@ -1,5 +1,5 @@
 # What `cmake --install` installs, and the Debian packages that `cpack` makes of it: zdfs-server,
-# zdfs-client, zdfs-dev. Each file belongs to the component of its package.
+# zdfs-client, zdfs-dev, zdfs-kube. Each file belongs to the component of its package.
 
 # --- the client library: all of ours that dfs_session is made of, as one archive ------------------
 
@@ -57,6 +57,9 @@ install(CODE "set(program \"$<TARGET_FILE:dfsd>\")" COMPONENT server)
 install(SCRIPT install_documents.cmake COMPONENT server)
 install(CODE "set(program \"$<TARGET_FILE:dfsctl>\")" COMPONENT client)
 install(SCRIPT install_documents.cmake COMPONENT client)
+if(TARGET zdfs-kube)
+  install(TARGETS zdfs-kube DESTINATION bin COMPONENT kube EXCLUDE_FROM_ALL)
+endif()
 
 # --- the package for Python, with the entry point by which fsspec finds zdfs:// -------------------
 
@@ -88,7 +91,7 @@ file(GLOB settings ../systemd/*.conf)
 file(GLOB units ../systemd/*.service)
 install(FILES ${settings} DESTINATION /etc/zdfs COMPONENT server EXCLUDE_FROM_ALL)
 install(FILES ${units} DESTINATION /lib/systemd/system COMPONENT server EXCLUDE_FROM_ALL)
-foreach(component IN ITEMS server client dev)
+foreach(component IN ITEMS server client dev kube)
   install(FILES ${PROJECT_SOURCE_DIR}/LICENSE RENAME copyright
     DESTINATION share/doc/zdfs-${component}
     COMPONENT ${component} EXCLUDE_FROM_ALL)

@@ -44,4 +44,13 @@ set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS
   "libzmq3-dev, libsodium-dev, libssl-dev, libisal-dev, libspdlog-dev")
 set(CPACK_DEBIAN_DEV_DESCRIPTION "client library of the ZDFS distributed file system
 A static library with its headers, for find_package(zdfs) and pkg-config.")
+
+# Not every build has gRPC. So cpack makes it only with -D CPACK_COMPONENTS_ALL=kube.
+set(CPACK_DEBIAN_KUBE_PACKAGE_NAME zdfs-kube)
+set(CPACK_DEBIAN_KUBE_PACKAGE_SECTION net)
+set(CPACK_DEBIAN_KUBE_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_KUBE_PACKAGE_DEPENDS "zdfs-client, libcurl3-gnutls")
+set(CPACK_DEBIAN_KUBE_DESCRIPTION "Kubernetes driver of the ZDFS distributed file system
+The CSI driver, the other programs of the Helm chart, and the command that
+makes their Secret.")
 include(CPack)

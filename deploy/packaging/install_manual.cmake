@@ -6,7 +6,7 @@ foreach(folder IN ITEMS actors broker cli deploy messages tests)
   list(APPEND pages ${found})
 endforeach()
 file(GLOB_RECURSE pictures RELATIVE ${source}
-  ${source}/deploy/manual/*.png ${source}/deploy/manual/*.svg)
+  ${source}/deploy/manual/*.png ${source}/deploy/manual/*.svg ${source}/deploy/helm/values.yaml)
 list(APPEND pages ${pictures})
 list(FILTER pages EXCLUDE REGEX "/(build|node_modules|\\.[^/]+)/")
 foreach(page IN LISTS pages)

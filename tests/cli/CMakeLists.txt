@@ -41,3 +41,7 @@ dfs_test_suite(cli
   views/tree_view_test.cc
   views/user_directory_test.cc
   LIBS dfs_all_commands CLI11::CLI11)
+dfs_test_suite(kube
+  kube/node_test.cc
+  kube/servers_test.cc
+  LIBS dfs_kube)

@@ -55,6 +55,7 @@ Result<WebAnswer> send_web_request(const WebRequest& request) {
                                       set(CURLOPT_CAPATH, static_cast<const char*>(nullptr)));
   const bool ready =
       trusts && (request.form.empty() || set(CURLOPT_POSTFIELDS, request.form.c_str())) &&
+      (request.method.empty() || set(CURLOPT_CUSTOMREQUEST, request.method.c_str())) &&
       set(CURLOPT_URL, request.url.c_str()) && set(CURLOPT_PROTOCOLS_STR, "http,https") &&
       set(CURLOPT_PROXY, "") && set(CURLOPT_HTTPHEADER, headers.get()) &&
       set(CURLOPT_USERAGENT, "ZDFS") && set(CURLOPT_WRITEFUNCTION, &keep_answer) &&

@@ -14,7 +14,8 @@ struct WebRequest {
   std::string authorization = {};  // the value of that header
   std::string authorities = {};    // a file; empty: those of the system
   std::chrono::milliseconds timeout = {};
-  bool is_json = false;  // `form` is JSON
+  bool is_json = false;     // `form` is JSON
+  std::string method = {};  // in place of GET or POST
 };
 struct WebAnswer {
   static constexpr size_t kBytesMax = 1 << 20;

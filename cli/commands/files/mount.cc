@@ -15,6 +15,7 @@
 #include "broker/backoff.h"
 #include "broker/proc_folder.h"
 #include "cli/commands.h"
+#include "cli/local/mount_question.h"
 #include "cli/local/mount_table.h"
 #include "cli/parsing/moment.h"
 #include "cli/terminal/programs.h"
@@ -129,11 +130,7 @@ mount::MountStatus with_own_pids(mount::MountStatus status) {
 // The text of an error is the state of the mount.
 Result<mount::MountStatus> status_of_mount(const LocalMount& mount,
                                            const char* question = mount::kStatusXattr) {
-  std::string bytes(kXattrBytesMax, '\0');
-  const ssize_t size = ::getxattr(mount.directory.c_str(), question, bytes.data(), bytes.size());
-  if (size < 0) return Error{Code::local_io, errno == EACCES ? "private" : "dead"};
-  bytes.resize(static_cast<size_t>(size));
-  DFS_VALUE(mount::MountStatus status, decode<mount::MountStatus>(bytes));
+  DFS_VALUE(mount::MountStatus status, ask_mount(mount.directory, question));
   return with_own_pids(std::move(status));
 }
 

@@ -1,0 +1,65 @@
+#include "cli/kube/servers/founding.h"
+
+#include <sstream>
+
+#include "cli/kube/servers/secrets.h"
+
+namespace dfs::kube {
+
+namespace {
+
+constexpr const char* kPasswordKey = "password";
+
+Task<Result<void>> log_in_as_admin(Client& client, std::string password) {
+  DFS_AWAIT_VALUE(const TicketReply reply, client.log_in({kAdminName, {password}}));
+  client.set_ticket(reply.ticket.bytes);
+  co_return Result<void>();
+}
+
+}  // namespace
+
+SecretData read_welcome(const std::string& text) {
+  const std::pair<std::string, const char*> rows[] = {{"  password ", kPasswordKey},
+                                                      {"  access key ", "access-key"},
+                                                      {"  secret key ", "secret-key"}};
+  SecretData data;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    for (const auto& [title, key] : rows) {
+      if (line.starts_with(title)) data[key] = line.substr(line.rfind(' ') + 1);
+    }
+  }
+  return data;
+}
+
+Result<void> publish_secrets(const Api& api, const Release& release, const Credentials& own,
+                             SecretData admin, const std::string& root) {
+  DFS_VALUE(SessionSettings settings, session_settings(own));
+  Session session(std::move(settings));
+  bool is_logged_in = false;
+  const auto publish = [&](const std::string& name,
+                           std::function<Task<Result<SecretData>>(Client&)> make) -> Result<void> {
+    const Result<SecretData> present = api.secret(name);
+    if (present.code() != Code::not_found) return present ? Result<void>() : present.error();
+    if (!std::exchange(is_logged_in, true)) {
+      DFS_CHECK(session.run<void>(
+          [&](Client& client) { return log_in_as_admin(client, admin[kPasswordKey]); }));
+    }
+    DFS_VALUE(const SecretData data, session.run<SecretData>(std::move(make)));
+    return api.create_secret(name, data);
+  };
+  DFS_CHECK(publish(release.admin_secret(),
+                    [&](Client& client) { return make_admin_secret(client, admin); }));
+  DFS_CHECK(publish(release.driver_secret(), [&](Client& client) {
+    return make_driver_secret(client, root, release.brokers());
+  }));
+  return publish(release.servers_secret(),
+                 [&](Client& client) { return make_servers_secret(client, release.brokers()); });
+}
+
+Result<Credentials> admin_credentials(const Api& api, const Release& release) {
+  DFS_VALUE(SecretData data, api.secret(release.servers_secret()));
+  return Credentials{data[kBrokersKey], data[kClusterKeyKey], data[kAdminTokenKey]};
+}
+
+}  // namespace dfs::kube
