@@ -1,0 +1,36 @@
+apiVersion: storage.k8s.io/v1
+kind: CSIDriver
+metadata:
+  name: {{ .Values.driver }}
+spec:
+  attachRequired: false
+  fsGroupPolicy: File
+  volumeLifecycleModes: [Persistent]
+{{- with .Values.storageClass }}
+{{- if .name }}
+---
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata:
+  name: {{ .name }}
+  annotations:
+    storageclass.kubernetes.io/is-default-class: {{ .default | quote }}
+provisioner: {{ $.Values.driver }}
+allowVolumeExpansion: true
+reclaimPolicy: {{ .reclaimPolicy }}
+mountOptions: {{ toJson .mountOptions }}
+{{- if .pool }}
+parameters:
+  pool: {{ .pool | quote }}
+{{- end }}
+{{- if $.Capabilities.APIVersions.Has "snapshot.storage.k8s.io/v1" }}
+---
+apiVersion: snapshot.storage.k8s.io/v1
+kind: VolumeSnapshotClass
+metadata:
+  name: {{ .name }}
+driver: {{ $.Values.driver }}
+deletionPolicy: {{ .reclaimPolicy }}
+{{- end }}
+{{- end }}
+{{- end }}

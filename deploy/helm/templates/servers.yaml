@@ -1,0 +1,150 @@
+{{- define "zdfs.serverRules" -}}
+- {apiGroups: [""], resources: [secrets], verbs: [create]}
+- apiGroups: [""]
+  resources: [secrets]
+  resourceNames: [{{ . }}-admin, {{ . }}-driver, {{ . }}-servers]
+  verbs: [get]
+- {apiGroups: [""], resources: [secrets], resourceNames: [{{ . }}-kit], verbs: [get, update]}
+{{- end }}
+
+{{- if .Values.servers }}
+{{- $name := .Release.Name }}
+{{- $server := .Values.server }}
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,28}[a-z0-9])?$" $name) }}
+{{- fail "the name of the release begins with a letter, and has at most 30 of a-z, 0-9 and -" }}
+{{- end }}
+{{- $class := .Values.storageClass }}
+{{- if and $class.name (eq ($server.storageClass | default (ternary $class.name "" $class.default)) $class.name) }}
+{{- fail "the servers cannot keep their disks in ZDFS; set server.storageClass to another class" }}
+{{- end }}
+{{- if and .Values.vault.restore (not .Values.vault.secret) }}
+{{- fail "vault.restore needs vault.secret" }}
+{{- end }}
+{{ include "zdfs.account" (list . "server" (include "zdfs.serverRules" $name) dict) }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-settings
+  namespace: {{ .Release.Namespace | quote }}
+data:
+  {{- /* A pod of a gateway that was killed never comes back under its name. */}}
+  {{- $usual := dict "s3-root" (include "zdfs.buckets" .) "forget-gateway-after" "1m" }}
+  {{- range $key, $value := mergeOverwrite $usual $server.settings }}
+  {{ $key }}: {{ include "zdfs.lines" $value | quote }}
+  {{- end }}
+---
+# Each server has a name here, also while it is not ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "zdfs.labels" (list . "server") | nindent 4 }}
+  ports: [{name: requests, port: 7000}]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "zdfs.labels" (list . "server") | nindent 6 }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+spec:
+  replicas: {{ .Values.servers }}
+  serviceName: {{ $name }}
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{- include "zdfs.labels" (list . "server") | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "zdfs.labels" (list . "server") | nindent 8 }}
+      annotations:
+        # New settings restart the servers, one by one.
+        checksum/settings: {{ toJson $server.settings | sha256sum | quote }}
+    spec:
+      {{- include "zdfs.pod" (list . $server) | nindent 6 }}
+      serviceAccountName: {{ $name }}-server
+      securityContext: {{- include "zdfs.user" . | nindent 8 }}
+      terminationGracePeriodSeconds: 60
+      {{- if $server.spread }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- include "zdfs.labels" (list . "server") | nindent 18 }}
+      {{- end }}
+      containers:
+        - name: server
+          {{- include "zdfs.image" . | nindent 10 }}
+          {{- include "zdfs.unprivileged" . | nindent 10 }}
+          command: [zdfs-kube, server]
+          args:
+            - --release={{ $name }}
+            - --domain={{ include "zdfs.domain" . }}
+            - --root={{ .Values.root }}
+            - --pod=$(POD)
+            - --host=$({{ ternary "NODE" "POD" $server.spread }})
+            - --settings-dir=/etc/zdfs-kube/settings
+            {{- if .Values.vault.secret }}
+            - --vault-dir=/etc/zdfs-kube/vault
+            {{- end }}
+            {{- if .Values.vault.restore }}
+            - --restore
+            {{- end }}
+          env:
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: HOME, value: /tmp}
+          ports: [{name: console, containerPort: 8080}]
+          # A server may wait for its Secret, or load a vault, for any time.
+          startupProbe: {tcpSocket: {port: 7004}, periodSeconds: 2, failureThreshold: 1000000}
+          livenessProbe: {tcpSocket: {port: 7004}, timeoutSeconds: 5, failureThreshold: 12}
+          # Ready means that the next server may stop.
+          readinessProbe:
+            httpGet: {path: /health/settled, port: console}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 1
+          resources: {{ toJson $server.resources }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/zdfs}
+            - {name: settings, mountPath: /etc/zdfs-kube/settings}
+            - {name: tmp, mountPath: /tmp}
+            {{- if .Values.vault.secret }}
+            - {name: vault, mountPath: /etc/zdfs-kube/vault}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {medium: Memory}}
+        - name: settings
+          projected:
+            sources:
+              - configMap: {name: {{ $name }}-settings}
+              {{- range $server.settingsSecrets }}
+              - secret: {name: {{ . }}}
+              {{- end }}
+        {{- with .Values.vault.secret }}
+        - {name: vault, secret: {secretName: {{ . }}, optional: true}}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: {{ $server.size }}}}
+        {{- with $server.storageClass }}
+        storageClassName: {{ . }}
+        {{- end }}
+{{- end }}
