@@ -6,7 +6,7 @@
 #                      the manual, and the lint of scripts
 #   test.sh --deep     sanitizers, clang-tidy, more seeds, the other system tests, and Linux 6.1
 #   test.sh --release  ThreadSanitizer, fuzzing, 2,000 seeds of each simulation, mutants, upgrades
-#                      from the releases, containers, and all system tests at full size
+#                      from the releases, containers, Kubernetes, and all system tests at full size
 #   test.sh --quick    the first two layers, without sanitizers and clang-tidy
 #   test.sh --nightly  all three layers; --soak is the same
 #
@@ -178,7 +178,8 @@ old_kernel() { # STEP FLAG…
   fi
 }
 
-programs=(dfsd dfsctl zdfs dfs_sim dfs_load dfs_unsynced dfs_clock dfs_slow_terminal dfs_hostile)
+programs=(dfsd dfsctl zdfs-kube zdfs dfs_sim dfs_load dfs_unsynced dfs_clock dfs_slow_terminal
+  dfs_hostile)
 
 first_layer() {
   # The lint needs one processor, and so do the last steps of a build.
@@ -264,5 +265,7 @@ release_layer() {
 # It brings eslint too.
 browser=yes
 timeout 300 tests/console/run.sh --install >"$logs/browser.log" 2>&1 </dev/null || browser=no
+# Without these programs, the tests on Kubernetes say that they are skipped.
+[[ $name == first ]] || timeout 900 tests/system/kube_tools.sh >"$logs/tools.log" 2>&1 </dev/null
 for layer in "${layers[@]:-first}"; do "${layer}_layer"; done
 finish

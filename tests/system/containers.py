@@ -120,7 +120,7 @@ def the_image_copies_only_files_that_exist(_t):
 
 def engine_for(t, file):
     shared = t.path("packages")
-    found = packages_in(t, shared, ("client", "server"))
+    found = packages_in(t, shared, ("client", "kube", "server"))
     machine = Machine(t, shared)
     machine.run("dpkg", "--install", *(f"/run/shared/{os.path.basename(path)}"
                                        for path in found.values()))

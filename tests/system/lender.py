@@ -25,6 +25,14 @@ class Lender:
             cluster.ctl("rm", "-r", "--", *(entry["path"] for entry in entries))
         return cluster
 
+    def keep(self, borrower, key, make):
+        """What make(context) has given for this key. That context lasts until close()."""
+        if key not in self._kept:
+            owner = Context(borrower.bin, borrower.full)
+            self._kept[key] = owner, {}
+            self._kept[key][1]["made"] = make(owner)
+        return self._kept[key][1]["made"]
+
     def close(self, keep):
         """Ends the clusters. The next test gets a new one."""
         while self._kept:

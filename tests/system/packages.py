@@ -198,7 +198,7 @@ def packages_bring_all_that_a_fresh_machine_needs(t):
 def lintian_finds_no_error_in_the_packages(t):
     if shutil.which("lintian") is None:
         raise Skipped("needs lintian")
-    found = packages_in(t, t.path("packages"))
+    found = packages_in(t, t.path("packages"), ("client", "dev", "kube", "server"))
     done = subprocess.run(["lintian", "--fail-on", "error", *found.values()], check=False,
                           capture_output=True, text=True, timeout=900)
     check_equal(re.findall(r"^E: .*", done.stdout, re.M), [], "errors that lintian finds")
@@ -211,9 +211,11 @@ def all_programs_and_the_manual_name_one_release(t):
         return read_bytes(os.path.join(ROOT, path)).decode()
 
     version = re.search(r"project\(zdfs VERSION (\S+)", text_of("CMakeLists.txt")).group(1)
-    for program in ("dfsd", "dfsctl", "mount.zdfs"):
+    for program in ("dfsd", "dfsctl", "mount.zdfs", "zdfs-kube"):
         check_equal(run(f"{t.bin}/{program}", "--version").split()[:2], [program, version], program)
     check_equal(run("/usr/bin/python3", f"{ROOT}/deploy/python/zdfs.py", "--version").split(),
                 ["zdfs.py", version], "the Python client")
+    check_equal(re.findall(r"^(?:appV|v)ersion: (.*)", text_of("deploy/helm/Chart.yaml"), re.M),
+                [version] * 2, "the chart")
     check(f"| {version} |" in text_of("deploy/manual/operate/upgrading.md"),
           "upgrading.md lacks this release")

@@ -11,6 +11,7 @@ esac"""
 ALL_RUN = {
     "deploy/packages.sh": "",
     "bin/cmake": "",
+    "tests/system/kube_tools.sh": "",
     "tests/console/run.sh": "echo 2 passed, 0 failed",
     "tests/differential/old_kernel.sh": "echo 1 passed, 0 failed",
     "tests/lint.sh": "echo 4 passed, 0 failed",
