@@ -186,6 +186,7 @@ TEST_SUITE("sim") {
       CHECK(scene.run(all_snapshots(scene.client(), {}))->size() == 1);
       REQUIRE((remove("b") && remove("c")));
       CHECK(scene.listing("/k").empty());
+      scene.settle();  // the heads take a removed tree apart in the background
       CHECK(scene.run(scene.client().quotas({}))->quotas.empty());
     }
   }
@@ -219,7 +220,8 @@ TEST_SUITE("sim") {
     REQUIRE(scene.run(take_snapshot(scene.client(), kPlaces, "clone-for-begun", "/k/whole/data")));
     REQUIRE(scene.run(scene.client().make_dir("/k/static", false)));
     const auto sweep_after = [&](Duration time) {
-      scene.cluster.clients()[0]->wall_skew_ms = time / std::chrono::milliseconds(1);
+      for (Process* each : scene.cluster.clients())
+        each->wall_skew_ms = time / std::chrono::milliseconds(1);
       return *scene.insist<uint64_t>([](Provisioner& all, Client&) { return all.sweep(); }, 0);
     };
     CHECK(sweep_after(kAbandonedAfter - std::chrono::minutes(1)) == 0);
