@@ -307,6 +307,26 @@ def a_mount_outlives_its_driver_under_cgroup_v2(t):
 
 
 @test
+def a_running_mount_takes_a_new_token(t):
+    with Switch():
+        driver = Driver(t)
+        driver.give_secret()
+        handle = driver.create("first")
+        top = driver.publish(handle, "a")
+        tokens = driver.cluster.ctl("--json", "token", "list", "--all").json
+        old = [each["session"] for each in tokens if each["user"] == "kubernetes"]
+        check_equal(len(old), 2, "tokens")
+        driver.give_secret()
+        for session in old:
+            driver.cluster.ctl("token", "remove", str(session))
+        wait_until(lambda: driver.machine.begin("mkdir", "-p", f"{KUBELET}/pods/a/new").wait() == 0,
+                   "a mount that works")
+        write_bytes(f"{top}/new/file", b"with the new token")
+        check_equal(driver.cluster.ctl("cat", f"{handle}/new/file").out, "with the new token", "it")
+        driver.publish(driver.create("second"), "b")
+
+
+@test
 def the_driver_says_when_a_mount_cannot_leave_its_cgroup(t):
     with Switch():
         driver = Driver(t, only_v2=True)

@@ -36,7 +36,7 @@ NAMES = """.:53 {{
     kubeconfig {config} lab
     ttl 1
   }}
-  hosts {hosts} {{
+  hosts {hosts} test {{
     reload 1s
     ttl 1
   }}
@@ -73,6 +73,7 @@ class Node(Machine):
         write_json(f"{self.home}/proxy.json", {
             "apiVersion": "kubeproxy.config.k8s.io/v1alpha1", "kind": "KubeProxyConfiguration",
             "clientConnection": {"kubeconfig": lab.config}, "mode": "nftables", "oomScoreAdj": 0,
+            "nftables": {"masqueradeAll": True},  # the test reaches Services through one node
             "conntrack": {"maxPerCore": 0, "tcpEstablishedTimeout": "0s",
                           "tcpCloseWaitTimeout": "0s"}})
 

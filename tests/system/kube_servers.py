@@ -58,8 +58,9 @@ class Servers(Stage):
 
     def ctl(self, *arguments, wanted=0):
         """dfsctl in the pod of server 1."""
-        return self.kubectl("exec", "zdfs-1", "--", "dfsctl", "--ticket",
-                            self.secret("zdfs-servers")["admin-token"], *arguments, wanted=wanted)
+        ticket = "DFS_TICKET=" + self.secret("zdfs-servers")["admin-token"]
+        return self.kubectl("exec", "zdfs-1", "--", "busybox", "env", ticket, "DFS_CACHE_SIZE=0",
+                            "dfsctl", *arguments, wanted=wanted)
 
     def wait_whole(self, count=3):
         """Returns the id of the cluster."""

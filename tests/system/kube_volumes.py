@@ -6,7 +6,7 @@ import time
 from kube_lab import REAL_SIDECARS
 from kube_machine import SWITCH, ip
 from kube_outside import Outside
-from kube_sidecars import CLAIMS, VOLUMES
+from kube_sidecars import CLAIMS, VOLUMES, bytes_in
 from kube_stage import Stage, Writers, on_stage
 from marks import alone, release, shares_cluster
 from support import MIB, check, check_equal, is_alive, test, write_bytes
@@ -268,14 +268,14 @@ def a_pod_with_an_fs_group_starts_again_and_no_file_is_touched(t):
         writers = Writers(stage, claim, **context)
         os.mkdir(t.path("files"))
         for number in range(1000):
-            write_bytes(t.path(f"files/{number}"), b"")
+            os.chmod(write_bytes(t.path(f"files/{number}"), b""), 0o644)
         ctl("put", "-r", t.path("files"), f"{handle}/0")
         for number in range(1, 100):
             ctl("cp", "-r", f"{handle}/0", f"{handle}/{number}")
-        # These files lack the group, so each walk would change them.
+        # The group may not write these files, so each walk would change them.
         pod = stage.running(stage.pod(claim, stage.nodes[0], **context))
-        counts = stage.sh(pod, "find /data -mindepth 2 -printf '%G\\n' | uniq -c; stat -c %g /data")
-        check_equal(counts.out.split(), ["100000", "0", "2000"], "the files and their groups")
+        counts = stage.sh(pod, "find /data -mindepth 2 -printf '%m\\n' | uniq -c; stat -c %g /data")
+        check_equal(counts.out.split(), ["100000", "644", "2000"], "files, modes and the group")
         writers.finish()
 
 
@@ -319,8 +319,8 @@ def a_full_volume_tells_its_claim_and_grows_while_it_is_in_use(t):
         check("Disk quota exceeded" in said, said)
         stage.wait_event(claim, "raise spec.resources.requests.storage")
         stage.api.patch(CLAIMS, claim, spec={"resources": {"requests": {"storage": "32Mi"}}})
-        stage.wait(lambda: stage.api.get(CLAIMS, claim)["status"]["capacity"]["storage"] == "32Mi",
-                   "the new size of the claim")
+        stage.wait(lambda: bytes_in(stage.api.get(CLAIMS, claim)["status"]["capacity"]["storage"])
+                   == 32 * MIB, "the new size of the claim")
         stage.wait(lambda: str(32 * MIB) in stage.sh(pod, "df -B1 /data").out, "that size in df")
         stage.sh(pod, fill)
         writers.finish()

@@ -134,8 +134,9 @@ class ServerPod {
       DFS_VALUE(SecretData vault, read_key_folder(options_.vault));
       admin["password"] = vault["password"];
     }
-    DFS_VALUE(const std::string keys, read_text_file(data() + "/keys/cluster.pub"));
-    const Credentials own{"tcp://" + options_.release.host_of(0) + ":7000", keys, ""};
+    DFS_VALUE(const SavedKeys saved, cli::read_key_copy(data() + "/keys"));
+    const Credentials own{"tcp://" + options_.release.host_of(0) + ":7000",
+                          with_commas(saved.keys.cluster_keys), ""};
     DFS_CHECK(publish_secrets(api_, options_.release, own, admin, options_.root));
     ::unlink(founding_file().c_str());
     log_event(Level::info, "server", "the Secrets of the cluster exist");

@@ -7,8 +7,7 @@ StartPlan plan_start(const StartFacts& facts) {
   if (facts.has_data) return {facts.is_founding ? beginning : Start::join};
   if (!facts.knows_secrets)
     return {Start::wait, "its disk is empty, and it cannot read the Secrets"};
-  const bool is_first = facts.pod == 0 && !facts.others_answer;
-  if (is_first && (facts.restores || !facts.has_any_secret)) return {beginning};
+  if (facts.pod == 0 && !facts.others_answer && !facts.has_any_secret) return {beginning};
   if (facts.has_invitation) return {Start::join};
   if (facts.pod != 0) return {Start::wait, "server 0 has not founded the cluster yet"};
   return {Start::wait,

@@ -15,14 +15,15 @@ TEST_SUITE("kube") {
       if (facts.has_invitation && !facts.has_any_secret) continue;
       CAPTURE(bits);
       const StartPlan plan = plan_start(facts);
-      const bool is_first = facts.pod == 0 && facts.knows_secrets && !facts.others_answer;
+      const bool is_first =
+          facts.pod == 0 && facts.knows_secrets && !facts.others_answer && !facts.has_any_secret;
       CHECK(plan.why.empty() == (plan.start != Start::wait));
       if (facts.has_data) {
         CHECK(plan.start != Start::wait);
         CHECK((plan.start == Start::join) == !facts.is_founding);
         continue;
       }
-      CHECK((plan.start == Start::found) == (is_first && !facts.has_any_secret && !facts.restores));
+      CHECK((plan.start == Start::found) == (is_first && !facts.restores));
       CHECK((plan.start == Start::restore) == (is_first && facts.restores));
       if (plan.start == Start::join) CHECK(facts.has_invitation);
     }
