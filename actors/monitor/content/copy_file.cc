@@ -189,7 +189,10 @@ Result<Copied> copy(VersionedRows& rows, CopyContext& context, const CopyFile& r
   auto target = find_target(rows, request.to, *fence, request.expected_version);
   if (!target) return target.error();
   if (!target->is_new()) DFS_CHECK(check_regular(source->type, request.from));
-  DFS_CHECK(check_pool(context.pools, request, *source));
+  // A file that is one hole has no bytes. Heads of earlier levels refuse it all the same.
+  const bool is_hole = source->sliced && source->slices.empty() && source->content.bytes.empty();
+  if (!is_hole || rows.level() < kServersLevel)
+    DFS_CHECK(check_pool(context.pools, request, *source));
   DFS_CHECK(count_copies(rows, *target, *source));
   Copied copied{{}, source->size, target->is_new()};
   const GivenAttributes given = whole ? all_of(*source) : GivenAttributes();
