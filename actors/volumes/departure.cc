@@ -34,25 +34,27 @@ Result<void> check_rest(const ClusterStatus& status, const std::vector<NodeId>& 
   if (used <= room) return {};
   return {Code::no_space, rest + ", and they would be more than " +
                               std::to_string(kDiskWarnPercent) +
-                              " % full; remove files, or give them larger disks"};
+                              " % full; remove files, or keep more servers"};
 }
 
 Task<Result<void>> retire_nodes(Client& client, std::function<bool(const NodeView&)> leaves,
                                 Duration wait) {
-  DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
-  std::vector<NodeId> leaving;
-  for (const NodeStatus& node : status.nodes) {
-    if (leaves(node.view)) leaving.push_back(node.view.node);
-  }
-  if (leaving.empty()) co_return Result<void>();
-  DFS_CO_CHECK(check_rest(status, leaving));
-  // They drain together, so that each block moves only once.
-  for (const NodeId node : leaving) DFS_AWAIT_OK(client.change_node(node, NodeAction::drain));
   const Instant end = client.bus().now() + wait;
-  for (const NodeId node : leaving) {
-    DFS_AWAIT_OK(remove_drained_node(client, node, end - client.bus().now()));
+  // A further node may join during a drain.
+  while (true) {
+    DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
+    std::vector<NodeId> leaving;
+    for (const NodeStatus& node : status.nodes) {
+      if (leaves(node.view)) leaving.push_back(node.view.node);
+    }
+    if (leaving.empty()) co_return Result<void>();
+    DFS_CO_CHECK(check_rest(status, leaving));
+    // They drain together, so that each block moves only once.
+    for (const NodeId node : leaving) DFS_AWAIT_OK(client.change_node(node, NodeAction::drain));
+    for (const NodeId node : leaving) {
+      DFS_AWAIT_OK(remove_drained_node(client, node, end - client.bus().now()));
+    }
   }
-  co_return Result<void>();
 }
 
 }  // namespace dfs::volumes

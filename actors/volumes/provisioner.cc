@@ -32,7 +32,8 @@ Result<void> unless(Code harmless, const Result<T>& result) {
 
 // A repetition would fail in the same way.
 bool is_wrong_order(Code code) {
-  return code == Code::not_found || code == Code::too_large || code == Code::invalid;
+  return code == Code::not_found || code == Code::too_large || code == Code::invalid ||
+         code == Code::bad_name;
 }
 
 Error too_small(uint64_t needed) {
@@ -215,7 +216,14 @@ Task<Result<void>> Provisioner::copy_origin(const std::string& name, const Recor
                           .existing = trees::Existing::refuse,
                           .whole = true,
                           .jobs = kCopyJobs};
-  DFS_AWAIT_OK(trees::copy(client_, order, tracker));
+  const Result<void> copied = DFS_AWAIT(trees::copy(client_, order, tracker));
+  if (copied.code() == Code::conflict) {
+    co_return Error{Code::invalid,
+                    "a class with an encrypted pool takes no copy of plain files; "
+                    "choose the class of the source (" +
+                        copied.error().text + ")"};
+  }
+  DFS_CO_CHECK(copied);
   if (source.bytes == 0 && tracker.counts.bytes > record.bytes)
     co_return too_small(tracker.counts.bytes);
   // A copy makes missing directories. So it may end well although another process has cleared it.
@@ -249,7 +257,7 @@ Task<Result<uint64_t>> Provisioner::expand(std::string handle, uint64_t bytes) {
   const std::string home = places_.home_of(*name);
   DFS_AWAIT_VALUE(const Record record, read_record(client_, home));
   if (!record.whole) co_return Error{Code::busy, handle + " is not whole yet"};
-  if (bytes <= record.bytes) co_return record.bytes;
+  bytes = std::max(bytes, record.bytes);
   DFS_AWAIT_OK(limit_to(client_, handle, bytes));
   DFS_AWAIT_OK(write_size(client_, home, bytes));
   co_return bytes;

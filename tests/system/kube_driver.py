@@ -186,11 +186,15 @@ def keeps_what_is_not_its_own(driver):
     driver.controller.call("DeleteSnapshot", {"snapshot_id": "foreign"})
     ctl("ls", "--at", "snapshot:foreign", "/private")
     ctl("stat", "/private")
-    check(not driver.node.attempt("NodePublishVolume", driver.wish("/kubernetes/static/link", "s"),
-                                  ("INTERNAL", "PERMISSION_DENIED")), "a link out of the root")
+    driver.node.refuses("NodePublishVolume", driver.wish("/kubernetes/static/link", "s"),
+                        "NOT_FOUND", "correct the volumeHandle")
     check_equal(sorted(os.listdir(driver.publish("/kubernetes/static", "s"))), ["data", "link"],
                 "a static volume")
-    driver.unpublish("/kubernetes/static", "s")
+    ctl("mv", "/kubernetes/static", "/kubernetes/former")
+    ctl("mkdir", "/kubernetes/static")
+    check_equal(os.listdir(driver.publish("/kubernetes/static", "later")), [], "its successor")
+    for pod in ("s", "later"):
+        driver.unpublish("/kubernetes/static", pod)
     driver.machine.sh(f"mkdir {KUBELET}/pods/full && touch {KUBELET}/pods/full/file")
     driver.node.refuses("NodeUnpublishVolume", {"volume_id": "/kubernetes/static",
                                                 "target_path": f"{KUBELET}/pods/full"},
@@ -304,6 +308,29 @@ def outlives_its_driver(driver):
 def a_mount_outlives_its_driver_under_cgroup_v2(t):
     with Switch():
         outlives_its_driver(Driver(t, only_v2=True))
+
+
+@test
+def an_encrypted_volume_is_cloned_with_its_holes_and_takes_no_plain_copy(t):
+    with Switch():
+        driver = Driver(t)
+        driver.give_secret()
+        driver.cluster.ctl("pool", "create", "safe", "--replicas", "1", "--encrypted")
+        safe = {"parameters": {"pool": "safe"}}
+        first, plain = driver.create("first", **safe), driver.create("plain")
+        os.truncate(write_bytes(driver.publish(first, "a") + "/hole", b""), MIB)
+        source = {"volume": {"volume_id": first}}
+        clone = driver.create("clone", volume_content_source=source, **safe)
+        hole = driver.publish(clone, "b") + "/hole"
+        with open(hole, "r+b") as file:
+            file.write(b"secret")
+        check(read_bytes(hole) == b"secret".ljust(MIB, b"\0"), "the content")
+        check(driver.cluster.ctl("--json", "stat", f"{clone}/hole").report["encrypted"], "plain")
+        write_bytes(driver.publish(plain, "c") + "/file", b"plain")
+        order = driver.order("no", volume_content_source={"volume": {"volume_id": plain}}, **safe)
+        driver.controller.refuses("CreateVolume", order, "INVALID_ARGUMENT", "class of the source")
+        check_equal(driver.cluster.names_in("/kubernetes"), ["clone", "first", "plain"], "volumes")
+        check_equal(driver.controller.call("ListSnapshots"), {}, "snapshots")
 
 
 @test

@@ -139,7 +139,8 @@ def calls_wait_when_a_node_with_a_server_dies_and_when_all_servers_get_new_addre
         writers.go_on()
         stage.wait(lambda: not any(is_running(pod) and pod["spec"]["nodeName"] == second.name
                                    for pod in stage.pods_of("gateway").values()), "a lost gateway")
-        stage.wait(lambda: "10.78.2." not in first.sh("nft list table ip kube-proxy"), "its route")
+        stage.wait(lambda: not re.search(r"goto \S+10\.78\.2\.", first.sh("nft list ruleset")),
+                   "a Service without it")
         for _ in range(6):
             check("bucket" in stage.s3("ls"), "S3 lacks the bucket")
         second.start()
@@ -195,9 +196,9 @@ def servers_restart_with_open_modes_lose_a_disk_and_become_five_and_three(t):
         writers.finish()
 
 
-POSTGRES = """export PATH={tools}/bin:$PATH PGDATA=/data/db PGHOST=/tmp
+POSTGRES = """export PATH={tools}/bin:$PATH PGDATA=/data/db PGHOST=/dev/shm
 [ -e $PGDATA ] || initdb --data-checksums || exit 1
-exec postgres -c listen_addresses= -c unix_socket_directories=/tmp"""
+exec postgres -c listen_addresses= -c unix_socket_directories=/dev/shm"""
 BALANCES = """select (select sum(abalance) from pgbench_accounts) = sum(delta)
   and (select sum(bbalance) from pgbench_branches) = sum(delta)
   and (select sum(tbalance) from pgbench_tellers) = sum(delta), count(*) from pgbench_history"""
@@ -209,8 +210,9 @@ def postgres_on(stage, claim, node):
                                   paths=[TOOLS], securityContext={"runAsUser": 1000}))
 
     def begin(program, *arguments):
-        return stage.begin("kubectl", "-n", "zdfs", "exec", pod, "--", "env", "PGHOST=/tmp",
-                           "PGDATABASE=postgres", f"{TOOLS}/bin/{program}", *arguments)
+        return stage.begin("kubectl", "-n", "zdfs", "exec", pod, "--", "env",
+                           "PGHOST=/dev/shm", "PGDATABASE=postgres", f"{TOOLS}/bin/{program}",
+                           *arguments)
     stage.wait(lambda: stage.running(pod) and begin("pg_isready").wait() == 0, "PostgreSQL", 900)
     return types.SimpleNamespace(pod=pod, begin=begin)
 

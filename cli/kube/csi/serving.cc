@@ -13,6 +13,7 @@ namespace dfs::kube {
 
 namespace {
 
+constexpr size_t kTextBytesMax = 800;
 constexpr int kCallsAtOnceMax = 512;  // a further one gets RESOURCE_EXHAUSTED
 
 // After ABORTED and UNAVAILABLE, the sidecars know that a volume may exist, and keep asking.
@@ -64,7 +65,11 @@ Result<std::unique_ptr<grpc::Server>> serve_at(const std::string& socket,
 grpc::Status status_of(const Error& error) {
   log_event(error.code == Code::busy ? Level::info : Level::warn, "driver", "call refused",
             {{"why", error.text}});
-  return {grpc_code_of(error.code), cli::printable(error.text)};
+  // Kubernetes cuts an event at 1 KiB, and the reason stands behind a long path.
+  std::string text = error.text;
+  if (text.size() > kTextBytesMax)
+    text.replace(kTextBytesMax / 4, text.size() - kTextBytesMax, "...");
+  return {grpc_code_of(error.code), cli::printable(text)};
 }
 
 grpc::Status missing_field(const char* name) {

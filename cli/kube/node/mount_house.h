@@ -17,6 +17,7 @@ inline constexpr const char* kHouseProgram = "/bin/mount.zdfs";
 inline constexpr const char* kHouseToken = "/etc/token";
 // In the folder of a volume.
 inline constexpr const char* kFolderMountPoint = "/mount";
+inline constexpr const char* kFolderInode = "/inode";      // of the directory that is mounted
 inline constexpr const char* kFolderLock = "/lock";        // the process that starts a mount has it
 inline constexpr const char* kFolderSaid = "/said";        // what the last start has printed
 inline constexpr const char* kFolderWarning = "/warning";  // why the mount ends with the driver

@@ -57,7 +57,8 @@ std::string trouble_of(const Result<MountLook>& look) {
   if (!look) return "the mount does not answer; check the load of the node, and the ZDFS cluster";
   const mount::MountStatus& status = look->status;
   if (!status.failure.empty()) {
-    return "changes were lost: " + status.failure + "; read the log of the driver on this node";
+    return "changes were lost: " + status.failure +
+           "; read the log of the driver on this node, and run dfsctl mount resume in its pod";
   }
   if (!status.connected) {
     return "the mount waits for the ZDFS cluster; check that its servers run, and that this node "

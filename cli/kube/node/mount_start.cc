@@ -87,10 +87,6 @@ Result<int> start_in_house(const MountHouse& house, const std::string& handle,
 Result<void> start_mount(const MountHouse& house, const Credentials& credentials,
                          const std::string& handle, const std::vector<std::string>& settings) {
   const std::string folder = house.folder_of(handle);
-  for (const std::string& path : {folder, folder + kFolderMountPoint}) {
-    if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST)
-      return local_error("cannot make", path, errno);
-  }
   DFS_CHECK(house.renew_token(credentials.token));
   DFS_VALUE(const pid_t child,
             cli::start_program({"/proc/self/exe", kStartCommand, house.plugin_directory(), handle,
@@ -104,8 +100,6 @@ Result<void> start_mount(const MountHouse& house, const Credentials& credentials
   text.erase(0, text.rfind('\n') + 1);
   if (text.empty()) text = "mount.zdfs has ended with status " + std::to_string(status);
   switch (status) {
-    case cli::kExitNotFound:
-      return {Code::not_found, text + "; make that directory, or correct the volumeHandle"};
     case cli::kExitUnavailable:
       return Error{Code::unavailable, text, {{"brokers", credentials.brokers}}};
     case cli::kExitDenied:

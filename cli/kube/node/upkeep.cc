@@ -2,23 +2,19 @@
 
 #include <iostream>
 
-#include "actors/client/ask.h"
 #include "actors/client/paths.h"
 #include "broker/log.h"
 #include "cli/kube/node/mount_logs.h"
+#include "cli/kube/node/mount_trial.h"
 #include "cli/local/mount_table.h"
-#include "messages/doors/mounts.h"
 #include "messages/feature_levels.h"
 
 namespace dfs::kube {
 
 namespace {
 
-// The token of a node may ask for nothing else.
 Task<Result<void>> check_level_of_heads(Client& client, std::string root) {
-  DFS_AWAIT_VALUE(const OpenMountReply opened,
-                  ask_monitor(client, OpenMount{{kRootIno, root}, "zdfs-kube"}));
-  if (opened.mount != 0) DFS_AWAIT_OK(ask_monitor(client, CloseMount{opened.mount}));
+  DFS_AWAIT_VALUE(const OpenMountReply opened, try_mount(client, root));
   if (opened.level >= kFeatureLevel) co_return Result<void>();
   co_return Error{Code::unsupported, "the heads run an earlier release; upgrade them"};
 }

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "actors/client/descriptor.h"
 #include "actors/client/paths.h"
@@ -14,6 +15,7 @@
 #include "broker/whole_file.h"
 #include "cli/kube/node/group_change.h"
 #include "cli/kube/node/mount_start.h"
+#include "cli/kube/node/mount_trial.h"
 
 namespace dfs::kube {
 
@@ -101,14 +103,32 @@ Result<void> VolumeMounts::publish(const Publication& wanted) {
 Result<cli::LocalMount> VolumeMounts::live_mount(const Publication& wanted) {
   const std::string folder = house_.folder_of(wanted.handle);
   const std::string point = folder + kFolderMountPoint;
+  const Result<OpenMountReply> tried =
+      link_.run<OpenMountReply>([&](Client& client) { return try_mount(client, wanted.handle); });
+  if (tried.code() == Code::not_found || tried.code() == Code::not_directory ||
+      tried.code() == Code::is_link) {
+    return Error{Code::not_found,
+                 tried.error().text + "; make that directory, or correct the volumeHandle"};
+  }
+  if (!tried) return tried.error();
+  const std::string inode = std::to_string(tried->root.ino);
   if (const std::optional<cli::LocalMount> present = cli::mount_at(point)) {
     const Result<MountLook> look = probe_.look(*present, kMountAnswers);
-    if (look) return *present;
-    if (look.code() != Code::io_error) return Error{Code::unavailable, trouble_of(look)};
-    log_event(Level::error, "driver", "a mount has died; its pods must restart",
+    if (!look && look.code() != Code::io_error) return Error{Code::unavailable, trouble_of(look)};
+    // A mount follows its directory through a rename or a removal. A new pod must not.
+    const Result<std::string> mounted = read_whole_file(folder + kFolderInode);
+    if (look && mounted && *mounted == inode) return *present;
+    log_event(Level::error, "driver",
+              look ? "another directory has the path of a volume; its pods keep the former one"
+                   : "a mount has died; its pods must restart",
               {{"volume", wanted.handle}});
     DFS_CHECK(detach_all(point));
   }
+  for (const std::string& path : {folder, point}) {
+    if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST)
+      return local_error("cannot make", path, errno);
+  }
+  std::ofstream(folder + kFolderInode) << inode;
   DFS_VALUE(const Credentials credentials, link_.credentials());
   const Result<void> started =
       start_mount(house_, credentials, wanted.handle, wanted.options.settings);

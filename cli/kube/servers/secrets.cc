@@ -40,10 +40,11 @@ Task<Result<SecretData>> describe_access(Client& client, std::string brokers) {
   co_return data;
 }
 
-Task<Result<std::string>> make_invitation(Client& client, bool allows_head) {
+Task<Result<std::string>> make_invitation(Client& client, std::string brokers, bool allows_head) {
   DFS_AWAIT_VALUE(
-      const MadeInvitation made,
+      MadeInvitation made,
       invite_machines(client, {.uses = kBatchMax, .allows_head = allows_head, .endless = true}));
+  made.invitation.brokers = words_in(brokers);  // the cluster has only its first head so far
   co_return invitation_text(made.invitation);
 }
 
@@ -63,8 +64,8 @@ Task<Result<SecretData>> make_driver_secret(Client& client, std::string root, st
 Task<Result<SecretData>> make_servers_secret(Client& client, std::string brokers) {
   DFS_AWAIT_VALUE(SecretData data, describe_access(client, brokers));
   DFS_AWAIT_OK(add_service_user(client));
-  DFS_AWAIT_VALUE(data[kHeadInvitationKey], make_invitation(client, true));
-  DFS_AWAIT_VALUE(data[kInvitationKey], make_invitation(client, false));
+  DFS_AWAIT_VALUE(data[kHeadInvitationKey], make_invitation(client, brokers, true));
+  DFS_AWAIT_VALUE(data[kInvitationKey], make_invitation(client, brokers, false));
   DFS_AWAIT_VALUE(data[kAdminTokenKey], make_token(client, "the chart", "", ForOthers::none));
   const AddAccessKey gateway{.access_key = "ZDFS" + to_hex(secure_random(8)),
                              .secret = {to_hex(secure_random(20))},

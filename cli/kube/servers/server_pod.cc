@@ -27,6 +27,8 @@ namespace fs = std::filesystem;
 constexpr const char* kReadyFile = "/tmp/ready";
 constexpr const char* kInvitationFile = "/tmp/invitation";
 constexpr const char* kSettingsFile = "/tmp/server.conf";
+const std::string kSettingsCopy = "/tmp/settings";
+const std::string kVaultCopy = "/tmp/vault";
 
 bool is_there(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;
@@ -42,6 +44,16 @@ void repair_modes(const std::string& directory) {
     if (!each->is_symlink(error))
       fs::permissions(*each, kOfOthers, fs::perm_options::remove, error);
   }
+}
+
+// The same holds for the files of a Secret, whose modes no pod can change.
+Result<SecretData> copy_keys(const std::string& folder, const std::string& copy) {
+  DFS_VALUE(SecretData keys, read_key_folder(folder));
+  std::error_code ignored;
+  fs::create_directory(copy, ignored);
+  for (const auto& [name, value] : keys)
+    DFS_CHECK(cli::write_secret_file(copy + "/" + name, value + "\n"));
+  return keys;
 }
 
 class ServerPod {
@@ -100,8 +112,8 @@ class ServerPod {
   }
 
   Result<std::vector<std::string>> prepare(Start start) const {
-    DFS_VALUE(const SecretData settings, read_key_folder(options_.settings));
-    DFS_CHECK(cli::write_secret_file(kSettingsFile, settings_text(settings, options_.settings)));
+    DFS_VALUE(const SecretData settings, copy_keys(options_.settings, kSettingsCopy));
+    DFS_CHECK(cli::write_secret_file(kSettingsFile, settings_text(settings, kSettingsCopy)));
     std::vector<std::string> command = {"dfsd",
                                         "server",
                                         "--config=" + std::string(kSettingsFile),
@@ -120,8 +132,9 @@ class ServerPod {
     if (!is_there(founding_file())) DFS_CHECK(cli::write_secret_file(founding_file(), ""));
     command.push_back("--welcome-file=" + founding_file());
     if (start == Start::restore) {
-      command.insert(command.end(), {"--from-vault=" + options_.vault + "/kit",
-                                     "--passphrase-file=" + options_.vault + "/passphrase"});
+      DFS_CHECK(copy_keys(options_.vault, kVaultCopy));
+      command.insert(command.end(), {"--from-vault=" + kVaultCopy + "/kit",
+                                     "--passphrase-file=" + kVaultCopy + "/passphrase"});
     }
     return command;
   }

@@ -26,12 +26,18 @@ Result<void> shrink_release(const Release& release, uint32_t servers, const std:
   DFS_VALUE(SessionSettings settings, session_settings(admin));
   Session session(std::move(settings));
   // A node with another address may have its blocks on one of these claims.
-  DFS_VALUE(const ClusterMap map,
-            session.run<ClusterMap>([](Client& client) { return client.map(); }));
+  const Result<ClusterMap> map =
+      session.run<ClusterMap>([](Client& client) { return client.map(); });
+  if (!map) {
+    return {map.code(), "the claims " + with_commas(claims) +
+                            " may have blocks, and the cluster "
+                            "must run to move them; keep the former number of servers (" +
+                            map.error().text + ")"};
+  }
   const auto is_own = [&](const NodeView& node) {
     return release.number_of_endpoint(node.endpoint).has_value();
   };
-  if (const auto other = std::ranges::find_if_not(map.nodes, is_own); other != map.nodes.end()) {
+  if (const auto other = std::ranges::find_if_not(map->nodes, is_own); other != map->nodes.end()) {
     return {Code::conflict, "storage/" + std::to_string(other->node) +
                                 " has no address of this release, so the chart cannot tell whose "
                                 "disk it uses; remove the nodes and their claims yourself"};

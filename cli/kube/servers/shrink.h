@@ -1,5 +1,5 @@
-// Runs before each upgrade of the chart. If the release gets fewer servers, it drains and removes
-// the nodes of the others, and then deletes their claims.
+// Runs before each installation, upgrade and rollback. If the release gets fewer servers, it drains
+// and removes the nodes of the others, and then deletes their claims.
 #pragma once
 
 #include "cli/kube/servers/release.h"

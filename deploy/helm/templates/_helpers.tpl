@@ -24,7 +24,7 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 enableServiceLinks: false
 imagePullSecrets:
 {{- range (first .).Values.image.pullSecrets }}
-  - name: {{ . }}
+  - name: {{ quote . }}
 {{- else }} []
 {{- end }}
 nodeSelector: {{ (last .).nodeSelector | toJson }}

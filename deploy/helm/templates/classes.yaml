@@ -1,7 +1,7 @@
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
 metadata:
-  name: {{ .Values.driver }}
+  name: {{ quote .Values.driver }}
 spec:
   attachRequired: false
   fsGroupPolicy: File
@@ -12,10 +12,10 @@ spec:
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
-  name: {{ .name }}
+  name: {{ quote .name }}
   annotations:
     storageclass.kubernetes.io/is-default-class: {{ .default | quote }}
-provisioner: {{ $.Values.driver }}
+provisioner: {{ quote $.Values.driver }}
 allowVolumeExpansion: true
 reclaimPolicy: {{ .reclaimPolicy }}
 mountOptions: {{ toJson .mountOptions }}
@@ -28,8 +28,8 @@ parameters:
 apiVersion: snapshot.storage.k8s.io/v1
 kind: VolumeSnapshotClass
 metadata:
-  name: {{ .name }}
-driver: {{ $.Values.driver }}
+  name: {{ quote .name }}
+driver: {{ quote $.Values.driver }}
 deletionPolicy: {{ .reclaimPolicy }}
 {{- end }}
 {{- end }}

@@ -82,6 +82,6 @@ spec:
       volumes:
         - {name: tmp, emptyDir: {}}
         {{- with $gateway.tlsSecret }}
-        - {name: tls, secret: {secretName: {{ . }}}}
+        - {name: tls, secret: {secretName: {{ quote . }}}}
         {{- end }}
 {{- end }}

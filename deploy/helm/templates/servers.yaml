@@ -14,7 +14,8 @@
 {{- fail "the name of the release begins with a letter, and has at most 30 of a-z, 0-9 and -" }}
 {{- end }}
 {{- $class := .Values.storageClass }}
-{{- if and $class.name (eq ($server.storageClass | default (ternary $class.name "" $class.default)) $class.name) }}
+{{- $disks := $server.storageClass | default (ternary $class.name "" $class.default) }}
+{{- if and $disks (eq $disks $class.name) }}
 {{- fail "the servers cannot keep their disks in ZDFS; set server.storageClass to another class" }}
 {{- end }}
 {{- if and .Values.vault.restore (not .Values.vault.secret) }}
@@ -134,10 +135,10 @@ spec:
             sources:
               - configMap: {name: {{ $name }}-settings}
               {{- range $server.settingsSecrets }}
-              - secret: {name: {{ . }}}
+              - secret: {name: {{ quote . }}}
               {{- end }}
         {{- with .Values.vault.secret }}
-        - {name: vault, secret: {secretName: {{ . }}, optional: true}}
+        - {name: vault, secret: {secretName: {{ quote . }}, optional: true}}
         {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}
@@ -145,6 +146,6 @@ spec:
         accessModes: [ReadWriteOnce]
         resources: {requests: {storage: {{ $server.size }}}}
         {{- with $server.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ quote . }}
         {{- end }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- /*
-Runs before each upgrade, and does nothing unless servers leave. Its account is a hook too, because
-Argo CD also runs it before the first installation.
+Does nothing unless servers leave. An installation may find the claims of an earlier one, so the
+account is a hook too.
 */}}
 {{- define "zdfs.shrinkRules" -}}
 - {apiGroups: [""], resources: [secrets], resourceNames: [{{ . }}-servers], verbs: [get]}
@@ -9,7 +9,8 @@ Argo CD also runs it before the first installation.
 
 {{- if .Values.servers }}
 {{- $name := .Release.Name }}
-{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "-1" }}
+{{- $times := "pre-install,pre-upgrade,pre-rollback" }}
+{{- $hook := dict "helm.sh/hook" $times "helm.sh/hook-weight" "-1" }}
 {{- $_ := set $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{ include "zdfs.account" (list . "shrink" (include "zdfs.shrinkRules" $name) $hook) }}
 ---
@@ -19,7 +20,7 @@ metadata:
   name: {{ $name }}-shrink
   namespace: {{ .Release.Namespace | quote }}
   annotations:
-    helm.sh/hook: pre-upgrade
+    helm.sh/hook: {{ $times }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
