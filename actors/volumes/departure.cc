@@ -8,17 +8,31 @@
 
 namespace dfs::volumes {
 
-Result<void> check_rest(const ClusterStatus& status, const std::vector<NodeId>& leaving) {
+namespace {
+
+// A heartbeat counts all that is on the node's disks. So it serves only if the node does not
+// answer.
+Task<uint64_t> bytes_of_blocks(Client& client, const NodeStatus& node) {
+  const Result<NodeDisks> list = DFS_AWAIT(change_disk(client, node.view.node, {}));
+  if (!list) co_return node.heartbeat.used_bytes;
+  uint64_t bytes = 0;
+  for (const NodeDisk& disk : list->disks) bytes += disk.block_bytes;
+  co_return bytes;
+}
+
+}  // namespace
+
+Result<void> check_rest(const ClusterStatus& status, const std::vector<NodeId>& leaving,
+                        uint64_t moving_bytes) {
   std::set<std::string> machines;
-  uint64_t used = 0;
   uint64_t room = 0;
   for (const NodeStatus& node : status.nodes) {
-    used += node.heartbeat.used_bytes;
     const bool stays = std::ranges::count(leaving, node.view.node) == 0;
     if (!stays || node.view.state != NodeState::up || node.view.standing != NodeStanding::in)
       continue;
     machines.insert(node.view.host);
-    room += node.view.total_bytes / 100 * kDiskWarnPercent;
+    const uint64_t most = node.view.total_bytes / 100 * kDiskWarnPercent;
+    room += most - std::min(most, node.heartbeat.used_bytes);
   }
   const std::string rest =
       "only " + std::to_string(machines.size()) + " running servers would stay";
@@ -31,7 +45,7 @@ Result<void> check_rest(const ClusterStatus& status, const std::vector<NodeId>& 
     return {Code::too_few_nodes, rest + ", and the pool " + pool.name + " needs " +
                                      std::to_string(needed) + "; retire that pool first"};
   }
-  if (used <= room) return {};
+  if (moving_bytes <= room) return {};
   return {Code::no_space, rest + ", and they would be more than " +
                               std::to_string(kDiskWarnPercent) +
                               " % full; remove files, or keep more servers"};
@@ -44,11 +58,14 @@ Task<Result<void>> retire_nodes(Client& client, std::function<bool(const NodeVie
   while (true) {
     DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
     std::vector<NodeId> leaving;
+    uint64_t moving_bytes = 0;
     for (const NodeStatus& node : status.nodes) {
-      if (leaves(node.view)) leaving.push_back(node.view.node);
+      if (!leaves(node.view)) continue;
+      leaving.push_back(node.view.node);
+      moving_bytes += DFS_AWAIT(bytes_of_blocks(client, node));
     }
     if (leaving.empty()) co_return Result<void>();
-    DFS_CO_CHECK(check_rest(status, leaving));
+    DFS_CO_CHECK(check_rest(status, leaving, moving_bytes));
     // They drain together, so that each block moves only once.
     for (const NodeId node : leaving) DFS_AWAIT_OK(client.change_node(node, NodeAction::drain));
     for (const NodeId node : leaving) {

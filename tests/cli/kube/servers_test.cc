@@ -54,17 +54,16 @@ TEST_SUITE("kube") {
       node.view.total_bytes = 1000;
       node.heartbeat.used_bytes = 510;
     }
-    CHECK(volumes::check_rest(status, {4, 5}));
-    CHECK(volumes::check_rest(status, {3, 4, 5}).code() == Code::too_few_nodes);
-    ++status.nodes[4].heartbeat.used_bytes;
-    CHECK(volumes::check_rest(status, {4, 5}).code() == Code::no_space);
+    CHECK(volumes::check_rest(status, {4, 5}, 1020));
+    CHECK(volumes::check_rest(status, {3, 4, 5}, 0).code() == Code::too_few_nodes);
+    CHECK(volumes::check_rest(status, {4, 5}, 1021).code() == Code::no_space);
     status.pools.push_back({.name = "wide", .code = {3, 2}});
-    CHECK(volumes::check_rest(status, {5}).code() == Code::too_few_nodes);
+    CHECK(volumes::check_rest(status, {5}, 0).code() == Code::too_few_nodes);
     status.pools.back().retired = true;
-    CHECK(volumes::check_rest(status, {5}));
+    CHECK(volumes::check_rest(status, {5}, 0));
     status.nodes[0].view.state = NodeState::down;
     status.nodes[1].view.host = "3";
-    CHECK(volumes::check_rest(status, {5}).code() == Code::too_few_nodes);
+    CHECK(volumes::check_rest(status, {5}, 0).code() == Code::too_few_nodes);
   }
 }
 
