@@ -17,7 +17,9 @@ constexpr uint32_t kDataMode = 0777;
 constexpr uint32_t kCopyJobs = 8;
 constexpr size_t kFillingsMax = 1000;
 constexpr size_t kVolumeNameBytesMax = 200;  // the name of its helper snapshot is longer
-constexpr Duration kFillingAwaited = std::chrono::seconds(5);
+// The provisioner of Kubernetes waits a minute. It asks no second time if the claim of the source
+// is being deleted, so most copies shall end within one call.
+constexpr Duration kFillingAwaited = std::chrono::seconds(45);
 constexpr std::string_view kPartPrefix = "part-";
 
 // A clone copies from this snapshot, so that it gets one state of its source.
@@ -100,14 +102,25 @@ Task<Result<uint64_t>> Provisioner::create(Order order) {
   if (!fillings_.contains(order.name)) {
     DFS_AWAIT_VALUE(record, open_home(order));
   }
-  if (!record.whole) DFS_AWAIT_OK(await_filling(order.name, record));
   if (!record.whole) {
+    DFS_AWAIT_OK(await_filling(order.name, record));
     DFS_AWAIT_VALUE(record, open_home(order));
   }
-  if (!record.whole) co_return Error{Code::busy, "the volume was removed meanwhile; ask again"};
+  if (!record.whole) DFS_AWAIT_OK(finish(order.name, record.bytes));
   if (!record.origin.volume.empty())
     DFS_AWAIT_OK(drop_snapshot(client_, places_, helper_snapshot(order.name)));
   co_return record.bytes;
+}
+
+// Only a call marks a volume as whole, and no copy in the background. So the sweep finds a copy
+// whose caller has given up.
+Task<Result<void>> Provisioner::finish(const std::string& name, uint64_t bytes) {
+  const Result<SetQuotaReply> limited =
+      DFS_AWAIT(limit_to(client_, places_.handle_of(name), bytes));
+  if (limited.code() == Code::not_found)
+    co_return Error{Code::busy, "the volume was removed meanwhile; ask again"};
+  DFS_CO_CHECK(limited);
+  co_return DFS_AWAIT(mark_whole(client_, places_.home_of(name)));
 }
 
 // One request makes the directory and its record.
@@ -192,8 +205,7 @@ Task<Result<void>> Provisioner::fill(const std::string& name, const Record& reco
     const Result<MakeDirReply> made = DFS_AWAIT(client_.make_dir(request, Links::refused));
     DFS_CO_CHECK(unless(Code::exists, made));
   }
-  DFS_AWAIT_OK(limit_to(client_, handle, record.bytes));
-  co_return DFS_AWAIT(mark_whole(client_, home));
+  co_return Result<void>();
 }
 
 // Each attempt copies into a directory of its own, and then renames the copy. So a process that was

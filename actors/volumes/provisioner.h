@@ -54,6 +54,7 @@ class Provisioner : public std::enable_shared_from_this<Provisioner> {
   };
 
   Task<Result<Record>> open_home(const Order& order);
+  Task<Result<void>> finish(const std::string& name, uint64_t bytes);
   Task<Result<void>> await_filling(std::string name, Record record);
   static Task<void> fill_behind(std::shared_ptr<Provisioner> self, std::string name, Record record,
                                 std::shared_ptr<Filling> filling);

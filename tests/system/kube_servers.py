@@ -185,7 +185,7 @@ def servers_restart_with_open_modes_lose_a_disk_and_become_five_and_three(t):
         stage.helm("upgrade", wanted=1, servers=3)
         check("the pool wide needs 4" in stage.log_of(*stage.pods_of("shrink")), "the refusal")
         stage.ctl("pool", "retire", "wide", "--wait", "2m")
-        stage.helm("upgrade", servers=3)
+        stage.helm("upgrade", "--force-conflicts", servers=3)
         check_equal(stage.wait_whole(), stage.cluster_id, "the cluster of three")
         stage.wait(lambda: {name for name in stage.api.list(CLAIMS) if name.startswith("data-")}
                    == {f"data-zdfs-{number}" for number in range(3)}, "three claims")

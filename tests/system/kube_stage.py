@@ -51,11 +51,12 @@ class Stage(Lab):
             return condition()
         return super().wait(holds, what, seconds)
 
-    def helm(self, command, wanted=0, **changes):
+    def helm(self, command, *flags, wanted=0, **changes):
         """Installs or upgrades the release. The changes stay for later calls, if it works."""
         values = merged(self.values, changes)
         run = self.begin("helm", command, "zdfs", CHART, "-n", NAMESPACE, "--timeout", "10m",
-                         "-f", write_json(self.t.path("values.json"), values)).finish(wanted, 700)
+                         "-f", write_json(self.t.path("values.json"), values), *flags)
+        run.finish(wanted, 700)
         self.values = self.values if wanted else values
         return run
 
