@@ -337,7 +337,7 @@ def nothing_stays_behind_of_a_claim_that_is_deleted_while_it_is_cloned(t):
         ctl("mkdir", "-p", *(f"{handle}/{number % 50}/{number}" for number in range(1500)))
         clones = [stage.claim(dataSource={"kind": "PersistentVolumeClaim", "name": source})
                   for _ in range(2)]
-        stage.wait(lambda: ctl("snapshot", "list").out.count("clone-for-") == 2, "two copies")
+        stage.wait(lambda: len(stage.cluster.names_in("/kubernetes")) == len(before) + 3, "copies")
         stage.remove(clones[0], source, plural=CLAIMS)
         pod = stage.running(stage.pod(clones[1]))
         check_equal(stage.sh(pod, "find /data | wc -l").out, "1551\n", "the other clone")
