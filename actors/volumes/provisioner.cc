@@ -20,6 +20,7 @@ constexpr size_t kVolumeNameBytesMax = 200;  // the name of its helper snapshot 
 // The provisioner of Kubernetes waits a minute. It asks no second time if the claim of the source
 // is being deleted, so most copies shall end within one call.
 constexpr Duration kFillingAwaited = std::chrono::seconds(45);
+constexpr const char* kOfOrigin = "origin";  // a cause of an error
 constexpr std::string_view kPartPrefix = "part-";
 
 // A clone copies from this snapshot, so that it gets one state of its source.
@@ -172,6 +173,9 @@ Task<Result<void>> Provisioner::await_filling(std::string name, Record record) {
 Task<void> Provisioner::fill_behind(std::shared_ptr<Provisioner> self, std::string name,
                                     Record record, std::shared_ptr<Filling> filling) {
   Result<void> outcome = DFS_AWAIT(self->fill(name, record, filling->tracker));
+  // A late request of another controller may have removed the home, or the copy.
+  if (outcome.code() == Code::not_found && !outcome.error().cause.contains(kOfOrigin))
+    outcome.error().code = Code::busy;
   if (is_wrong_order(outcome.code())) {
     // This removal is not recursive. So it fails if another process has finished the volume.
     const Result<RemoveReply> removed =
@@ -213,10 +217,12 @@ Task<Result<void>> Provisioner::fill(const std::string& name, const Record& reco
 Task<Result<void>> Provisioner::copy_origin(const std::string& name, const Record& record,
                                             trees::Tracker& tracker) {
   const Origin& origin = record.origin;
-  DFS_AWAIT_VALUE(const VolumeSnapshot source,
-                  origin.volume.empty()
-                      ? find_snapshot(client_, places_, origin.snapshot)
-                      : take_snapshot(client_, places_, helper_snapshot(name), origin.volume));
+  Result<VolumeSnapshot> found =
+      DFS_AWAIT(origin.volume.empty()
+                    ? find_snapshot(client_, places_, origin.snapshot)
+                    : take_snapshot(client_, places_, helper_snapshot(name), origin.volume));
+  if (!found) found.error().cause[kOfOrigin] = "";
+  DFS_CO_VALUE(const VolumeSnapshot source, std::move(found));
   if (source.bytes > record.bytes) co_return too_small(source.bytes);
   const std::string part = join_path(
       places_.home_of(name), std::string(kPartPrefix) + std::to_string(client_.bus().random()));
