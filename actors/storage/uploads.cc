@@ -14,6 +14,8 @@ constexpr Duration kForwardMax = std::chrono::seconds(20);
 // How often a sender hears of a part that moves down the chain. A client asks the nodes whether
 // they live after half a second of silence; on a fast line the part is answered long before.
 constexpr Duration kTellPeriod = std::chrono::milliseconds(250);
+// A chain waits so long for the disk of a node, as a client does for that of the first node.
+constexpr Duration kSlowDiskMax = std::chrono::seconds(6);
 
 WriteBlockReply taken(const WriteBlock& part) {
   WriteBlockReply reply;
@@ -57,7 +59,7 @@ void Uploads::on(const Envelope& request, const WriteBlock& part, std::optional<
   state.size = request.payload.size();
   state.crc32c = part.crc32c;
   state.wants_under_way = part.wants_under_way;
-  attempt->touched = bus_.now();
+  state.arrived = state.told = attempt->touched = bus_.now();
   attempt->grant = part.grant;
   const auto refuse = [&](Code code, std::string text, uint32_t retry_after_ms) {
     fail(attempt, Error{code, std::move(text), {}, retry_after_ms});
@@ -81,7 +83,7 @@ void Uploads::on(const Envelope& request, const WriteBlock& part, std::optional<
   memory_bytes_ += state.size;
   attempt->next_offset += state.size;
   if (!attempt->chain.empty()) {
-    state.forwarded = state.told = bus_.now();
+    state.forwarded = bus_.now();
     scope_.spawn(forward(attempt, part, request.payload, request.header.trace));
   }
   store_.write(attempt->write, {part.offset, request.payload, part.crc32c, part.last, part.shard},
@@ -188,11 +190,22 @@ Task<void> Uploads::forward(AttemptPtr attempt, WriteBlock part, Payload payload
 // Bytes move to the next node, or behind it: neither it nor this one is silent. That is for the
 // sender to know, too, who sees nothing of the line between the two.
 void Uploads::moves_on(const AttemptPtr& attempt, uint64_t offset) {
-  const Instant now = bus_.now();
-  last_heard_[attempt->chain.front().endpoint] = attempt->touched = now;
+  last_heard_[attempt->chain.front().endpoint] = attempt->touched = bus_.now();
   const auto found = attempt->parts.find(offset);
-  if (found == attempt->parts.end()) return;
-  PartState& state = found->second;
+  if (found != attempt->parts.end()) tell_under_way(found->second, offset);
+}
+
+// The node before this one would take a long sync for silence. A client sends a ping instead.
+void Uploads::tell_of_slow_disk(Attempt& attempt) {
+  if (!attempt.from.starts_with("storage/")) return;
+  const auto oldest =
+      std::ranges::find_if(attempt.parts, [](const auto& entry) { return !entry.second.own; });
+  if (oldest == attempt.parts.end() || bus_.now() - oldest->second.arrived > kSlowDiskMax) return;
+  tell_under_way(oldest->second, oldest->first);
+}
+
+void Uploads::tell_under_way(PartState& state, uint64_t offset) {
+  const Instant now = bus_.now();
   if (!state.wants_under_way || now - state.told < kTellPeriod) return;
   state.told = now;
   (void)bus_.reply(reply_to(state.request, PartUnderWay{offset}));
@@ -332,6 +345,7 @@ void Uploads::watch() {
       over.emplace_back(attempt, Error{Code::cancelled, "the block was idle too long"});
       continue;
     }
+    tell_of_slow_disk(*attempt);
     const auto oldest =
         std::find_if(attempt->parts.begin(), attempt->parts.end(),
                      [](const auto& entry) { return entry.second.forwarded.has_value(); });

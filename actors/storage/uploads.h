@@ -66,7 +66,8 @@ class Uploads {
     std::optional<WriteBlockReply> next;  // of the next node
     std::optional<Instant> forwarded;     // and not answered
     bool wants_under_way = false;
-    Instant told{};  // that it is under way; at first, when it was forwarded
+    Instant arrived{};
+    Instant told{};  // that it is under way; at first, when it arrived
   };
   struct Attempt {
     Key key;
@@ -93,6 +94,8 @@ class Uploads {
   bool answer_again(Attempt& attempt, const Envelope& request, const WriteBlock& part);
   Task<void> forward(AttemptPtr attempt, WriteBlock part, Payload payload, uint64_t trace);
   void moves_on(const AttemptPtr& attempt, uint64_t offset);
+  void tell_of_slow_disk(Attempt& attempt);
+  void tell_under_way(PartState& state, uint64_t offset);
   void next_answered(const AttemptPtr& attempt, uint64_t offset, Result<Answer<WriteBlock>> answer);
   void own_written(const AttemptPtr& attempt, uint64_t offset, Result<Written> written);
   void answer_if_complete(const AttemptPtr& attempt, uint64_t offset);

@@ -154,6 +154,23 @@ TEST_SUITE("storage") {
     CHECK_FALSE(node.answered(requests[4]));
   }
 
+  TEST_CASE("a node tells the one before it of a slow disk, but not of one that hangs") {
+    Node node;
+    const std::string bytes = content(8, 5000);
+    WriteBlock part = node.part(bytes, 0);
+    part.wants_under_way = true;
+    node.bus.run_mode = FakeBus::RunMode::queued;
+    node.ask(part, node.payload(bytes, 0), kPeer, "storage/2");
+    const auto words_within = [&](Duration time) {
+      node.step(time);
+      return std::ranges::count(node.bus.take_sent(), Type::PartUnderWay,
+                                [](const auto& sent) { return sent.envelope.header.type; });
+    };
+    CHECK(words_within(milliseconds(200)) == 0);
+    for (int second = 0; second < 6; ++second) CHECK(words_within(milliseconds(1000)) > 0);
+    CHECK(words_within(milliseconds(2000)) == 0);
+  }
+
   TEST_CASE("a broken link to the next node fails its blocks at once") {
     Node node;
     const auto request = node.write(content(9, 2 * kPartBytes), 0, kUploadChain);
