@@ -22,6 +22,7 @@ struct Log {
   std::shared_ptr<spdlog::logger> logger;
   int level = static_cast<int>(Level::warn);
   std::map<std::string, int, std::less<>> modules;
+  bool is_file = false;
 };
 
 std::shared_ptr<spdlog::logger> logger_over(spdlog::sink_ptr sink) {
@@ -118,8 +119,9 @@ Result<void> open_log(const LogSettings& settings) {
   auto log = std::make_shared<Log>();
   log->level = static_cast<int>(Level::info);
   DFS_CHECK(read_levels(settings.levels, *log));
+  log->is_file = !settings.file.empty();
   try {
-    if (settings.file.empty()) {
+    if (!log->is_file) {
       log->logger = logger_over(std::make_shared<spdlog::sinks::stderr_sink_mt>());
     } else {
       log->logger = logger_over(std::make_shared<spdlog::sinks::rotating_file_sink_mt>(
@@ -136,6 +138,11 @@ Result<void> open_log(const LogSettings& settings) {
 
 void flush_log() {
   current_log()->logger->flush();
+}
+
+void erase_line_before_logs(bool on) {
+  const std::shared_ptr<const Log> log = current_log();
+  if (!log->is_file) log->logger->set_pattern(std::string(on ? "\r\x1b[K" : "") + kPattern);
 }
 
 bool log_enabled(Level level, std::string_view actor) {

@@ -23,6 +23,8 @@ struct LogSettings {
 Result<void> open_log(const LogSettings& settings);
 // Writes what is buffered. Called on stop.
 void flush_log();
+// While this is on, a log on stderr erases the terminal's unfinished line before each of its own.
+void erase_line_before_logs(bool on);
 
 // Writes one line. `actor` is an address; its part before '/' is the module. Texts are quoted when
 // they need it; values of secret names (see is_secret_name) are masked.

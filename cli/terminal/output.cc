@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "broker/log.h"
 #include "cli/terminal/colours.h"
 #include "messages/codec.h"
 #include "messages/path_text.h"
@@ -357,7 +358,9 @@ ProgressLine::ProgressLine(std::string label, bool enabled)
 }
 
 ProgressLine::~ProgressLine() {
-  if (drawn_ != 0) std::fputs("\r\x1b[K", stderr);
+  if (drawn_ == 0) return;
+  std::fputs("\r\x1b[K", stderr);
+  erase_line_before_logs(false);
 }
 
 void ProgressLine::show(uint64_t done_bytes, uint64_t total_bytes) {
@@ -365,6 +368,7 @@ void ProgressLine::show(uint64_t done_bytes, uint64_t total_bytes) {
   const Instant now = steady_now();
   const double passed = std::chrono::duration<double>(now - shown_).count();
   if (passed < 0.1) return;
+  if (drawn_ == 0) erase_line_before_logs(true);
   const uint64_t moved = done_bytes > shown_bytes_ ? done_bytes - shown_bytes_ : 0;
   const double rate = static_cast<double>(moved) / passed;
   // The mean of the first two seconds, then smoothed over about as long, so that the time left does

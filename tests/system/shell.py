@@ -206,6 +206,18 @@ def no_error_ends_the_shell(t):
 
 
 @test
+@separate_daemons
+def a_warning_takes_the_place_of_the_progress_line(t):
+    cluster = t.cluster(storages=2)
+    terminal = Terminal(cluster, "put", "--bwlimit", "1M", t.source(64 * MIB), "/large")
+    terminal.expect("put /large")
+    cluster.kill_at_once(["storage-2"])
+    terminal.expect(" warn client ")
+    first = terminal.screen.rows[0]
+    check(re.match(r"[\dT:.+-]+ warn client ", first), f"the terminal shows {first}")
+
+
+@test
 @about_failures
 def ctrl_c_ends_the_command_and_not_the_shell(t):
     cluster = t.cluster(storages=2, replicas=1)
