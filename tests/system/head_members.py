@@ -40,7 +40,7 @@ def a_head_is_replaced_under_load(t):
     """The new one begins with nothing and gets a snapshot, for the log is cut by then."""
     cluster = three_heads(t, settings=SNAPSHOTS_SOON)
     load = Load(cluster, clients=16, readers=3, names=64, bytes=4096)
-    load.wait_progress(12_000, seconds=120)
+    load.wait_progress(12_000)
     for victim in followers(cluster):
         number = cluster.head_number(victim)
         cluster.kill_at_once([victim])

@@ -186,12 +186,12 @@ def attack_names(fort, table):
         table.row(f"client announces `{service}`", "denied", None, lambda service=service: told(
             wire.ask(ANNOUNCE, {"service": service, "term": 1 << 60}, to="broker")))
     for sender in ("monitor/1", "lock/1", "storage/1", "agent/h1", "broker/1", "head"):
-        table.row(f"client sends as `{sender}`", ("unavailable", "denied"), None,
+        table.row(f"client sends as `{sender}`", "unavailable (stranger)", None,
                   lambda sender=sender: told(wire.ask(GET_MAP, {}, sender=sender)))
     for sender in ("storage", "agent", "monitor", "lock"):
         for kind, name in ((GET_MAP, "map"), (GET_STATUS, "status")):
             table.row(f"client asks for the {name} as `{sender}`",
-                      ("unavailable", "denied", "login needed (missing)"), None,
+                      ("unavailable (stranger)", "denied", "login needed (missing)"), None,
                       lambda kind=kind, sender=sender: told(wire.ask(kind, {}, sender=sender)))
     # The owner of a lock is an address that everybody may read.
     victim, thief = fort.wire(), fort.wire()

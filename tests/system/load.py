@@ -49,13 +49,14 @@ class Load:
         return 0
 
     def wait_progress(self, changes=300, seconds=2 * DEADLINE_S):
-        """Waits for so many more acknowledged changes."""
+        """Waits for so many more acknowledged changes. It fails if none comes for `seconds`."""
         wanted = self.acked() + changes
 
         def progressed():
             check(self.run.running(), f"{self.run} ended too early: {self.run.err}")
-            return self.acked() >= wanted
-        wait_until(progressed, f"{changes} more changes acknowledged", seconds)
+            return self.acked() > seen
+        while (seen := self.acked()) < wanted:
+            wait_until(progressed, f"an acknowledged change, with {wanted - seen} to go", seconds)
 
     def finish(self, stop=True, seconds=60.0):
         """Ends the load, or waits until its --count is reached; returns the report."""

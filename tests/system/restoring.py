@@ -18,7 +18,7 @@ def data_of(cluster: Cluster, name: str) -> str:
 
 
 def await_archive(cluster: Cluster) -> None:
-    """Waits until each copy has all changes up to now."""
+    """Waits until all copies exist, and the newest has all changes up to now."""
     def is_whole() -> bool:
         archive = cluster.status()["archive"]
         return bool(0 < len(archive["nodes"]) == archive["copies_wanted"])

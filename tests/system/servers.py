@@ -201,9 +201,9 @@ def a_new_machine_takes_the_place_of_the_only_head(t):
     content = make_bytes(MIB)
     first.wait_healthy(heads=1, nodes=2)
     first.ctl("put", "--durability", "all", first.file("file", content), "/")
-    cluster, applied = first.status()["cluster"], first.status()["applied"]
-    wait_until(lambda: (archive := first.status()["archive"])["index"] >= applied
-               and archive["age_ms"] == 0 and len(archive["nodes"]) == 2, "two fresh archives")
+    cluster = first.status()["cluster"]
+    wait_until(lambda: len(first.status()["archive"]["nodes"]) == 2, "two copies of the archive")
+    first.wait_archived()
     first.stop()
     for name in ("head", "storage", "server"):
         shutil.rmtree(f"{first.data}/{name}")

@@ -25,7 +25,7 @@ import time
 import support
 from checks import Failed, check
 from context import Context
-from marks import shows
+from marks import alone, shows
 from support import ROOT, Cluster, test
 from terminal import CTRL_C, Terminal
 
@@ -190,6 +190,7 @@ def compare(context, document, name):
 
 
 @test
+@alone
 def a_cluster_survives_deaths_as_the_tour_shows_it(t):
     compare(t, "deploy/manual/start/tour.md", "failures")
 
