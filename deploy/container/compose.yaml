@@ -13,10 +13,14 @@ x-server: &server
   restart: unless-stopped
   stop_grace_period: 20s
 
+# These wait for the invitation. They must not wait until server-1 is healthy, because it needs one
+# of them for that after a restart.
 x-later-server: &later-server
   <<: *server
+  entrypoint:
+    [sh, -c, 'until [ -s /etc/zdfs/public/invitation ]; do sleep 1; done; exec dfsd "$$@"', sh]
   command: [server, --data, /var/lib/zdfs, --join, "@/etc/zdfs/public/invitation"]
-  depends_on: {server-1: {condition: service_healthy}}
+  depends_on: {server-1: {condition: service_started}}
 
 services:
   server-1:

@@ -85,10 +85,11 @@ class Engine:
     def up(self, name):
         service = self.services[name]
         for other, wanted in service.get("depends_on", {}).items():
-            check_equal(wanted, {"condition": "service_healthy"}, "what is waited for")
-            self.wait_healthy(other)
-        self.running[name] = self.begin(name, *service.get("entrypoint", self.entrypoint),
-                                        *service.get("command", self.command))
+            if wanted != {"condition": "service_started"}:
+                check_equal(wanted, {"condition": "service_healthy"}, "what is waited for")
+                self.wait_healthy(other)
+        words = service.get("entrypoint", self.entrypoint) + service.get("command", self.command)
+        self.running[name] = self.begin(name, *(word.replace("$$", "$") for word in words))
 
     def wait_healthy(self, name):
         kind, *probe = self.services[name].get("healthcheck", {"test": self.probe})["test"]
