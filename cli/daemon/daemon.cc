@@ -32,7 +32,7 @@
 #include "cli/daemon/roles.h"
 #include "cli/daemon/s3_bucket.h"
 #include "cli/daemon/start_gateway.h"
-#include "cli/local/ticket_store.h"
+#include "cli/local/key_copy.h"
 #include "cli/parsing/endpoints.h"
 #include "cli/parsing/exit_codes.h"
 #include "messages/crypto/fence_proof.h"
@@ -140,7 +140,7 @@ Result<void> check_cluster(const Identity& identity, const DaemonOptions& option
 // The only place that ever says it: whoever founds the cluster reads it here, or in the file.
 void tell_first_password(const std::string& file, const std::string& password) {
   if (!file.empty()) {
-    const auto written = write_private(file, password + "\n");
+    const auto written = write_secret_file(file, password + "\n");
     if (written) return;
     std::cerr << "dfsd: " << written.error().text << "; so the password is told here" << std::endl;
   }

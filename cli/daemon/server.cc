@@ -24,7 +24,7 @@
 #include "cli/daemon/server_search.h"
 #include "cli/daemon/settledness.h"
 #include "cli/daemon/start_gateway.h"
-#include "cli/local/ticket_store.h"
+#include "cli/local/key_copy.h"
 #include "cli/parsing/endpoints.h"
 #include "cli/terminal/output.h"
 
@@ -364,7 +364,7 @@ void OneServer::tell_client_file(const TicketReply* log_in) {
 
 Result<void> OneServer::tell(const std::string& text) const {
   if (!options_.server.welcome_file.empty())
-    return write_private(options_.server.welcome_file, text);
+    return write_secret_file(options_.server.welcome_file, text);
   std::cout << text << std::endl;
   return {};
 }
@@ -375,8 +375,8 @@ Result<void> OneServer::tell_welcome(const std::string& console, const std::stri
   if (!founded_) return {};
   const ServerOptions& wanted = options_.server;
   if (!wanted.invitation_file.empty()) {
-    DFS_CHECK(write_private(wanted.invitation_file,
-                            invitation_text(founded_->invited.invitation) + "\n"));
+    DFS_CHECK(write_secret_file(wanted.invitation_file,
+                                invitation_text(founded_->invited.invitation) + "\n"));
   }
   DFS_CHECK(tell(welcome_text(*founded_, console, s3, home_.path() + kServerKeysFolder)));
   founded_.reset();

@@ -3,16 +3,19 @@ import os
 import random
 import sys
 import time
+import types
 
 from crashes import check_alive, with_drivers
 from marks import about_failures, shows
-from support import ROOT, check, test, wait_until
+from server_farm import Farm
+from support import ROOT, check, check_equal, read_bytes, test, wait_until
 
 sys.path.insert(0, os.path.join(ROOT, "tests", "powercut"))
 from power_cut import undo  # noqa: E402  pylint: disable=wrong-import-position
 
 CUTS = 6
 CUTS_FULL = 100
+WORST_LUCK = types.SimpleNamespace(choice=lambda _: "lost", randrange=lambda _: 0)
 
 
 class Mains:
@@ -63,3 +66,18 @@ def the_power_is_cut_at_random_moments(t):
     t.note(f"{cuts} cuts, {sum(d.acknowledged for d in drivers)} acknowledged, "
            f"{sum(d.unknown for d in drivers)} unknown, "
            f"writes lost {lost['lost']}, torn {lost.get('torn', 0)}, names lost {lost['names']}")
+
+
+@test
+def the_first_password_and_invitation_outlive_a_power_cut(t):
+    host, = Farm(t, "a").hosts
+    told, notes = t.path("told"), t.path("notes")
+    os.mkdir(told)
+    os.mkdir(notes)
+    host.start("--welcome-file", f"{told}/welcome", "--invitation-file", f"{told}/invitation",
+               LD_PRELOAD=os.path.join(t.bin, "libdfs_unsynced.so"), DFS_UNSYNCED_ROOT=told,
+               DFS_UNSYNCED_NOTES=notes)
+    before = {name: read_bytes(f"{told}/{name}") for name in ("welcome", "invitation")}
+    host.server.end()
+    undo(told, notes, WORST_LUCK)
+    check_equal({name: read_bytes(f"{told}/{name}") for name in os.listdir(told)}, before, "files")

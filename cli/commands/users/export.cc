@@ -7,7 +7,7 @@
 #include "actors/client/people_records.h"
 #include "actors/client/user_import.h"
 #include "cli/commands/users/homes.h"
-#include "cli/local/ticket_store.h"
+#include "cli/local/key_copy.h"
 #include "cli/terminal/passwords.h"
 
 namespace dfs::cli {
@@ -23,7 +23,8 @@ struct ExportOptions {
 // An older export stays until the new one is whole.
 Result<void> replace_export(const std::string& path, const std::string& text) {
   struct stat there {};
-  if (lstat(path.c_str(), &there) != 0 || S_ISREG(there.st_mode)) return write_private(path, text);
+  if (lstat(path.c_str(), &there) != 0 || S_ISREG(there.st_mode))
+    return write_secret_file(path, text);
   return {Code::usage, path + " is no regular file; leave FILE out, and redirect stdout"};
 }
 
