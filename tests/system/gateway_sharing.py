@@ -235,6 +235,7 @@ def a_zip_has_large_files_and_many_names(t):
     cluster.put_bytes(b"the end", "/big/m")
     cluster.ctl("truncate", "-s", str(2 ** 32 + 5), "/big/a")
     subprocess.run(["curl", "-sSf", "--noproxy", "*", "-o", t.path("big.zip"),
+                    "--cookie", log_in_administrator(cluster).cookie,
                     "{}://{}:{}/api/v1/zip/big".format(*address_of(cluster))], check=True)
     subprocess.run(["unzip", "-tq", t.path("big.zip")], check=True, stdout=subprocess.DEVNULL)
     with zipfile.ZipFile(t.path("big.zip")) as archive:

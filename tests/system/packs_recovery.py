@@ -2,7 +2,7 @@
 import os
 
 from encrypted import SECRET, found_in, secret_bytes
-from marks import about_failures, keeps_history, mostly_waits, release, shows
+from marks import about_failures, keeps_history, mostly_waits, shows
 from mounting import Mount
 from packing import packing, packs_of, wait_packed, write_files
 from packs import KIB, check_tree, one_node
@@ -120,19 +120,18 @@ def a_rebuild_joins_the_packed_pieces_of_a_mount(t):
 
 
 @test
-@mostly_waits
-@release
 def a_rebuild_takes_a_member_of_an_old_and_of_a_rewritten_pack_once(t):
-    cluster = t.cluster(packing(), storages=2, replicas=2, secure=False,
-                        settings="[head]\nmin-copies = 1\n")
+    cluster = t.cluster(packing(), storages=3, replicas=2, secure=False)
     files = put_tree(t, cluster, "/d", 12)
-    cluster.kill("storage-2")  # so it keeps the old pack
+    [block] = cluster.blocks("/d/f0000")["blocks"]
+    holder = cluster.name_of(block["nodes"][0])
+    cluster.kill(holder)  # so it keeps the old pack; the new one needs both other nodes
     cluster.wait_nodes("down", 1)
     forget(cluster, "/d", files, ["f0003"])
     identity = cluster.status()["cluster"]
     replace_heads(t, cluster, identity)
-    cluster.start("storage-2")
-    summary = cluster.ctl("--json", "rebuild", "--nodes", "2").json[-1]
+    cluster.start(holder)
+    summary = cluster.ctl("--json", "rebuild", "--nodes", "3").json[-1]
     check_equal((summary["packs"], summary["certain"], summary["guessed"]), (2, 12, 0), "summary")
     check_tree(t, cluster, "/d", files)
     check_equal(wait_packed(cluster)["members"], 12, "members")
