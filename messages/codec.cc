@@ -55,6 +55,11 @@ void Writer::sint(int64_t value) {
   pack(out_, [=](auto& p) { p.pack_int64(value); });
 }
 void Writer::real(double value) {
+  // msgpack-c 4.1 casts this one number to uint64_t, which cannot hold it.
+  if (value == 0x1p64) {
+    out_.append("\xcb\x43\xf0\0\0\0\0\0\0", 9);
+    return;
+  }
   pack(out_, [=](auto& p) { p.pack_double(value); });
 }
 void Writer::str(std::string_view value) {

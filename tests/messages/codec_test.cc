@@ -39,6 +39,14 @@ TEST_SUITE("messages") {
     CHECK(written([](Writer& w) { w.sint(INT64_MIN); }).size() == 9);
   }
 
+  TEST_CASE("the first number beyond 64 bits stays a real number") {
+    std::string bytes;
+    Writer(bytes).real(0x1p64);
+    CHECK(bytes.size() == 9);
+    CHECK(bytes.front() == '\xcb');
+    CHECK(std::stod(json_of(bytes)) == doctest::Approx(0x1p64));
+  }
+
   TEST_CASE("a value is read back only as the type it has") {
     const std::string bytes = written([](Writer& w) {
       w.array(6);
