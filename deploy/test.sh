@@ -247,7 +247,7 @@ release_layer() {
     # with a report in the output of any process has failed.
     bin=$root/build/tsan/bin system_tests system-tsan --jobs 3 \
       blocks_are_split directories_rename a_server_restarted the_monitor_restarts large_puts_cut \
-      events_show blocks_are_encrypted
+      events_show blocks_are_encrypted the_actors_of_a_gateway a_check_mends_a_vault
   fi
   if build fuzz all; then
     for target in "$root"/build/fuzz/bin/fuzz_*; do
