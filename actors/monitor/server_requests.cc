@@ -27,8 +27,10 @@ Result<Server> find_server(Rows& rows, const MonitorSettings& settings, std::str
     std::from_chars(name.data() + kPrefix.size(), name.data() + name.size(), node);
   }
   DFS_VALUE(const auto row, rows.get<NodeRow>(keys::node(node)));
+  // A `reason` would end the server before its next join tells it that its node was removed.
+  if (!row) return Error{Code::denied, "the cluster does not have this storage node"};
   const bool has_keys = !settings.head_keys.cluster_keys.empty();
-  if (has_keys && row && row->welcome != Welcome::node) return Server{node, *row};
+  if (has_keys && row->welcome != Welcome::node) return Server{node, *row};
   return Error{Code::denied,
                "this storage node did not join with an invitation, so it is no server",
                {{"reason", reason::kRole}}};

@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "actors/storage/membership.h"
 #include "broker/calls.h"
 #include "broker/task.h"
 #include "messages/cluster/servers.h"
@@ -18,6 +19,6 @@ struct DutyListener {
 };
 
 // Asks every second, and never ends.
-Task<void> watch_duty(Bus& bus, Calls& calls, DutyListener listener);
+Task<void> watch_duty(Bus& bus, Calls& calls, const Membership& membership, DutyListener listener);
 
 }  // namespace dfs::storage

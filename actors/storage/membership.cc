@@ -135,6 +135,7 @@ Task<void> Membership::keep_joining() {
     shows_token = true;
   }
   joining_ = false;
+  ++joins_done_;
 }
 
 // Heads that were made anew know no node, and want a token of those too that have a number. An

@@ -56,6 +56,8 @@ class Membership {
   const OpenDirectories& directories() const { return directories_; }
   void forget_directory(const std::string& path) { directories_.forget(path); }
   bool joined() const { return joined_; }
+  bool is_joining() const { return joining_; }
+  uint64_t joins_done() const { return joins_done_; }
   // That verify grants (messages/crypto/grant.h): empty before the node has joined, and where no
   // grants are needed.
   const std::string& grant_keys() const { return grant_keys_; }
@@ -130,6 +132,7 @@ class Membership {
   std::unordered_map<ObjectId, std::string> own_grants_;  // with this warrant; 0: the pass
   PackKeys pack_keys_{!settings_.key.empty(), settings_.random_bytes};
   Epoch joined_epoch_ = 0;
+  uint64_t joins_done_ = 0;
   bool joined_ = false;
   bool joining_ = false;
   bool fetching_ = false;

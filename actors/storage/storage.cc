@@ -240,7 +240,7 @@ struct Storage::State {
     if (!is_stopping) reclaimer.begin();
     if (!is_stopping && settings.probes) probe.begin();
     if (settings.server.request && duty.size() == 0) {
-      duty.spawn(storage::watch_duty(bus, calls, settings.server));
+      duty.spawn(storage::watch_duty(bus, calls, membership, settings.server));
     }
   }
 

@@ -13,7 +13,7 @@ from marks import mostly_waits
 from outside_servers import BASE, GROUPS, PEOPLE, READER, person_entry
 from server_farm import Farm, manual_block, welcome_of
 from server_keys import restore_as_the_manual_says
-from support import (MANUAL, MIB, Skipped, check, check_equal, make_bytes, read_bytes, test,
+from support import (MANUAL, MIB, Failed, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until, write_bytes)
 
 FLAGS = ("--segment-size", "256M", "--pack-after", "0s")
@@ -81,6 +81,9 @@ class Life:
     def check_well(self, heads, may_fail):
         """The cluster is whole, says how safe it is, takes files, and has all of them."""
         def is_well():
+            for run in (each.server for each in self.servers if each.server):
+                if not run.running():
+                    raise Failed(f"{run} has ended: {run.err[-1500:]}")
             status = self.admin.status()
             return (status and status["health"] == "ok" and len(status["heads"]["heads"]) == heads
                     and status["may_fail"]["machines"] == may_fail)

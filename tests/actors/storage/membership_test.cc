@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/storage/duty_watch.h"
 #include "messages/agents.h"
 #include "messages/events.h"
 #include "messages/reasons.h"
@@ -237,6 +238,35 @@ TEST_SUITE("storage") {
       }
     }
     CHECK(f.refusals.size() == 1);
+  }
+
+  TEST_CASE("a server hears no refusal of its duty from the time in which its node joins again") {
+    Fixture f;
+    REQUIRE(f.open());
+    f.join_as(4);
+    std::vector<Code> heard;
+    TaskScope scope;
+    scope.spawn(watch_duty(
+        f.bus, f.calls, f.membership,
+        {[] { return GetServerDuty{}; },
+         [&](const Result<ServerDuty>& duty, const HeadKeys&) { heard.push_back(duty.code()); }}));
+    const FakeBus::Sent question = f.sent(Type::GetServerDuty).at(0);
+    f.membership.observe(kMapTopic, envelope_of(f.map(1, "tcp://other:1")));
+    const FakeBus::Sent join = f.sent(Type::Join).at(0);
+    const auto no = ErrorReply::of({Code::denied, "only nodes", {{"reason", reason::kRole}}});
+    const JoinReply welcome{4, kCluster, 1, 200};
+    SUBCASE("the refusal comes first") {
+      f.answer(question, no);
+      f.answer(join, welcome);
+    }
+    SUBCASE("the join ends first") {
+      f.answer(join, welcome);
+      f.answer(question, no);
+    }
+    CHECK(heard.empty());
+    f.bus.advance(seconds(1));
+    f.answer(f.sent(Type::GetServerDuty).at(0), no);
+    CHECK(heard == std::vector{Code::denied});
   }
 
   TEST_CASE("joining says who the node is and takes its number, address and heartbeats") {

@@ -6,6 +6,7 @@
 #include "actors/monitor/leader/head_keeper.h"
 #include "actors/monitor/rows/rows.h"
 #include "messages/crypto/join_token.h"
+#include "messages/reasons.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/test_monitor.h"
 
@@ -104,6 +105,8 @@ TEST_SUITE("monitor") {
     const NodeId third = monitor.add(monitor.invite(Welcome::head));
     const NodeId spare = monitor.add(monitor.invite(Welcome::head));
     CHECK(monitor.duty_of(plain).code() == Code::denied);
+    CHECK(monitor.duty_of(plain).error().has_reason(reason::kRole));
+    CHECK(monitor.duty_of(spare + 1).error().cause.empty());  // its join tells it what to do
     CHECK_FALSE(monitor.duty_of(humble)->be_head);
     CHECK_FALSE(monitor.duty_of(second)->be_head);
     CHECK(monitor.keys_for(second).code() == Code::denied);
