@@ -12,6 +12,16 @@ from support import (Failed, Run, Skipped, check_equal, is_alive, read_bytes, st
                      wait_until, write_bytes)
 
 MNT_FORCE = 1
+CLONE_NEWNS = 0x20000
+MS_REC, MS_SLAVE = 0x4000, 0x80000
+
+
+def hide_mounts_from_other_tests():
+    """A new mount namespace copies each mount that it sees, and `ip netns exec` makes one. Such a
+    copy in another test would keep a mount of this process alive after its unmount."""
+    libc = ctypes.CDLL(None)
+    if libc.unshare(CLONE_NEWNS) == 0:  # else the other tests cannot make a namespace either
+        libc.mount(None, b"/", None, ctypes.c_ulong(MS_REC | MS_SLAVE), None)
 
 
 def need_fuse():

@@ -19,6 +19,7 @@ import marks
 import support
 from context import Context
 from lender import Lender
+from mounting import hide_mounts_from_other_tests
 
 # The import of a file registers its tests.
 FILES = """
@@ -108,6 +109,7 @@ def run_one(function, options, lender):
 
 
 def run_here(tests, options):
+    hide_mounts_from_other_tests()
     lender = Lender()
     try:
         return [run_one(function, options, lender) for function in tests]
