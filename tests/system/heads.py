@@ -200,7 +200,7 @@ def a_head_is_back_soon_after_many_operations(t):
     cluster = three_heads(t)
     count = 200_000 if t.full else 20_000
     load = Load(cluster, clients=32, sessions=4, names=62, reads=0, count=count)
-    load.finish(stop=False, seconds=600)
+    load.finish(stop=False)
     for name in ("a follower", "the leader"):
         leader = cluster.leader()
         victim = leader if name == "the leader" else next(
@@ -218,11 +218,12 @@ def a_head_is_back_soon_after_many_operations(t):
 
 
 @test
+@alone
 @release
 def a_million_operations_leave_heads_small(t):
     cluster = three_heads(t)
     load = Load(cluster, clients=64, sessions=4, names=15, reads=0, count=1_000_000)
-    load.finish(stop=False, seconds=1800)
+    load.finish(stop=False)
     t.note(f"{load.report['changes']} changes, {load.report['per_second']:.0f}/s")
     for name in ("head-1", "head-2", "head-3"):
         data = os.path.join(cluster.directory, "data", name)

@@ -59,7 +59,12 @@ class Load:
             wait_until(progressed, f"an acknowledged change, with {wanted - seen} to go", seconds)
 
     def finish(self, stop=True, seconds=60.0):
-        """Ends the load, or waits until its --count is reached; returns the report."""
+        """Ends the load, or waits until its --count is reached; returns the report.
+
+        It fails if the load neither ends nor makes a change for `seconds`."""
+        while not stop and self.run.running():
+            seen = self.acked()
+            wait_until(lambda: self.acked() != seen or not self.run.running(), "a change", seconds)
         if stop and self.run.running():
             os.kill(self.run.process.pid, signal.SIGTERM)
         self.run.finish(0, seconds)
