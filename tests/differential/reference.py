@@ -16,6 +16,7 @@ class Handle:
     """A descriptor or a mapping of the program."""
     name: str
     machine: str
+    user: int  # who has opened it
     flags: set[str]
     pin: int  # an O_PATH descriptor of the test for the same local file
     mapped_from: "Handle | None" = None
@@ -60,11 +61,11 @@ class Reference:
         if call.name == "open":
             pin = os.open(worker.ask("proc_path", fd=call["fd"]), os.O_PATH)
             flags = set(call["flags"].split("|"))
-            self.handles[call["fd"]] = Handle(call["fd"], call.by, flags, pin)
+            self.handles[call["fd"]] = Handle(call["fd"], call.by, call.user, flags, pin)
         elif call.name == "map":
             file, name = self.handles[call["fd"]], call["mapping"]
             flags = {"RDWR" if call["writable"] else "RDONLY"}
-            self.handles[name] = Handle(name, call.by, flags, os.dup(file.pin), file)
+            self.handles[name] = Handle(name, call.by, file.user, flags, os.dup(file.pin), file)
         elif call.name in ("close", "unmap"):
             os.close(self.handles.pop(call["fd"]).pin)
         return result

@@ -1,5 +1,6 @@
 """The legal differences between a mount and a local file system. README.md lists them all."""
 import dataclasses
+import stat
 from typing import Any
 
 from .calls import MAPPING_BYTES
@@ -10,6 +11,7 @@ from .results import RECENT, Error, Status
 
 # POSIX does not say whether or when these calls change the time of a file.
 VAGUE_ABOUT_MTIME = {"store", "fallocate"}
+WRITES = {"write", "store", "copy", "truncate", "fallocate"}
 
 
 class Tolerance:
@@ -20,6 +22,8 @@ class Tolerance:
     def is_defined(self, call: Call) -> bool:
         """Whether POSIX or Linux says what the call does now."""
         handles = self._reference.handles
+        if self._drops_set_id_only_in_a_mount(call):
+            return False
         if call.name in ("load", "store"):  # the bytes behind the end of a file belong to nobody
             size = handles[call["fd"]].status().st_size
             return bool(call["offset"] + call["size"] <= min(size, MAPPING_BYTES))
@@ -34,6 +38,16 @@ class Tolerance:
                        for each in handles.values())
             return subject.st_nlink > 0 or kept  # deploy/manual/use/mount.md
         return True
+
+    def _drops_set_id_only_in_a_mount(self, call: Call) -> bool:
+        """The heads take the user who has opened a file for its writer."""
+        if call.name not in WRITES or "fd" not in call.arguments:
+            return False
+        file = self._reference.handles[call["to" if call.name == "copy" else "fd"]]
+        status = file.status()
+        linux_keeps_bits = call.user == ROOT_USER or call.name == "store"
+        return (linux_keeps_bits and file.user not in (ROOT_USER, status.st_uid)
+                and status.st_mode & (stat.S_ISUID | stat.S_ISGID) != 0)
 
     def _looks_like_a_write(self, call: Call) -> bool:
         """Before a write, the kernel sends the same request as for a chown that changes no id."""
