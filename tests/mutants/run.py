@@ -2,20 +2,19 @@
 """Breaks consensus and what keeps blocks safe on purpose, and sees that the tests notice.
 
 Each *.patch beside this file is one mutant: a line that says what it breaks, and a unified diff.
-The source is copied to a directory of its own and the first suite is built there; then each patch
-is applied to the copy, what it changed is rebuilt, the suite runs, and the patch is taken back.
-Mutants that it did not notice are tried with the next suite. One that no suite notices is a
-failure, and so is a patch that no longer applies.
+This script applies one patch at a time to a copy of the source, builds it, and runs suites until
+one fails. A suite is a file of unit tests, or ten seeds of a simulation. A mutant that no suite
+notices is a failure, and so is a patch that no longer applies.
 
     run.py                     all of them
     run.py --list              their names, and what they break
     run.py --only NAME …       some of them
-    run.py --suites NAME …     build and run only these suites, such as "dfs_sim, mounts"
+    run.py --suites TEXT …     only the suites with this in their names, such as "seeds of mounts"
 """
 import argparse
 import glob
-import hashlib
 import os
+import pathlib
 import re
 import shutil
 import signal
@@ -23,35 +22,41 @@ import subprocess
 import sys
 import tempfile
 import time
+from typing import NamedTuple
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
-COPIED = ["CMakeLists.txt", "actors", "broker", "cli", "deploy", "messages", "tests"]
+COPIED = ["CMakeLists.txt", "CMakePresets.json", "actors", "broker", "cli", "deploy", "messages",
+          "tests"]
 SUITE_SECONDS_MAX = 240  # a mutant may well make a test wait for ever
+PROGRAMS = ["dfs_tests", "dfs_sim"]
+# The tests of the source's form are not among them: they would catch a patch for a long line.
+TEST_FOLDERS = ["tests/actors", "tests/messages", "tests/sim"]
+SEEDS = {"foresight": 100, "everything": 100, "codes": 100, "archive": 100, "vault": 100,
+         "buckets": 100, "mounts": 200, "locks": 200, "group": 60, "cluster": 200}
 
-# Name, build target, command after the program. The cheapest come first.
-SUITES = [
-    ("test_raft", "test_raft", ["--abort-after=1"]),
-    ("test_replica", "test_replica", ["--abort-after=1"]),
-    ("test_gateway", "test_gateway", ["--abort-after=1"]),
-    ("test_sim_group", "test_sim_group", ["--abort-after=1"]),
-    ("test_monitor", "test_monitor", ["--abort-after=1"]),
-    ("test_mount", "test_mount", ["--abort-after=1"]),
-    ("test_storage", "test_storage", ["--abort-after=1"]),
-    ("test_locks", "test_locks", ["--abort-after=1"]),
-    ("test_client", "test_client", ["--abort-after=1"]),
-    ("test_sim_vault", "test_sim_vault", ["--abort-after=1"]),
-    ("dfs_sim, foresight", "dfs_sim", ["--kind", "foresight", "--seeds", "1..100", "--once"]),
-    ("dfs_sim, everything", "dfs_sim", ["--kind", "everything", "--seeds", "1..100", "--once"]),
-    ("dfs_sim, codes", "dfs_sim", ["--kind", "codes", "--seeds", "1..100", "--once"]),
-    ("dfs_sim, archive", "dfs_sim", ["--kind", "archive", "--seeds", "1..100", "--once"]),
-    ("dfs_sim, vault", "dfs_sim", ["--kind", "vault", "--seeds", "1..100", "--once"]),
-    ("dfs_sim, buckets", "dfs_sim", ["--kind", "buckets", "--seeds", "1..100", "--once"]),
-    ("dfs_sim, mounts", "dfs_sim", ["--kind", "mounts", "--seeds", "1..200", "--once"]),
-    ("dfs_sim, locks", "dfs_sim", ["--kind", "locks", "--seeds", "1..200", "--once"]),
-    ("dfs_sim, group", "dfs_sim", ["--kind", "group", "--seeds", "1..60", "--once"]),
-    ("dfs_sim, cluster", "dfs_sim", ["--seeds", "1..200", "--once"]),
-]
+
+class Suite(NamedTuple):
+    name: str
+    program: str
+    arguments: list[str]
+
+
+def all_suites() -> list[Suite]:
+    paths = [path for folder in TEST_FOLDERS
+             for path in glob.glob(f"{folder}/**/*_test.cc", root_dir=ROOT, recursive=True)]
+    suites = [Suite(path, "dfs_tests", [f"--source-file=*{path}", "--abort-after=1"])
+              for path in sorted(paths)]
+    for first in range(1, max(SEEDS.values()), 10):
+        seeds = f"{first}..{first + 9}"
+        suites += [Suite(f"seeds of {kind} {seeds}", "dfs_sim",
+                         ["--kind", kind, "--seeds", seeds, "--once"])
+                   for kind, count in SEEDS.items() if first < count]
+    return suites
+
+
+def stems(text: str) -> set[str]:
+    return {word[:4] for word in re.findall(r"[a-z0-9]{3,}", text)}
 
 
 class Mutant:
@@ -60,6 +65,16 @@ class Mutant:
         self.name = os.path.splitext(os.path.basename(path))[0]
         with open(path, encoding="utf-8") as file:
             self.what = file.readline().strip()
+            text = file.read()
+        self.files = re.findall(r"^\+\+\+ b/(\S+)", text, re.MULTILINE)
+        self.hints = re.findall(r"^Try first: (.+)", text, re.MULTILINE)
+
+    def likeliest_first(self, suites: list[Suite]) -> list[Suite]:
+        """First the suites that the patch names, then the unit tests with the most similar path."""
+        own = stems(" ".join([self.name, *self.files]))
+        return sorted(suites, key=lambda suite: (
+            not any(hint in suite.name for hint in self.hints),
+            suite.program == "dfs_sim", -len(own & stems(suite.name))))
 
 
 class Workshop:
@@ -69,9 +84,11 @@ class Workshop:
         self.jobs = jobs
         self.directory = tempfile.mkdtemp(prefix="zdfs-mutants-")
         self.source = os.path.join(self.directory, "source")
-        self.build = os.path.join(self.directory, "build")
-        # The same files at another place come out of the compiler's cache all the same.
-        self.environment = dict(os.environ, CCACHE_BASEDIR=self.directory, CCACHE_NOHASHDIR="1")
+        self.build = os.path.join(self.source, "build", "release")
+        self.sound = os.path.join(self.directory, "sound")  # the programs without a mutant
+        self.passed = set()  # names of the suites that these programs have passed
+        # A suite has the same size here, whoever calls this script.
+        self.environment = {name: text for name, text in os.environ.items() if name != "DFS_SOAK"}
 
     def remove(self):
         shutil.rmtree(self.directory, ignore_errors=True)
@@ -96,12 +113,12 @@ class Workshop:
                     os.killpg(process.pid, signal.SIGKILL)
                     process.communicate()
 
-    def must(self, what, command):
-        status, output = self.run(command)
+    def must(self, what, command, seconds=None):
+        status, output = self.run(command, seconds)
         if status != 0:
             raise SystemExit(f"run.py: {what} failed:\n{tail(output, 40)}")
 
-    def prepare(self):
+    def prepare(self, mutants):
         os.makedirs(self.source)
         for name in COPIED:
             origin = os.path.join(ROOT, name)
@@ -110,25 +127,37 @@ class Workshop:
                 shutil.copytree(origin, target, ignore=shutil.ignore_patterns("__pycache__"))
             else:
                 shutil.copy2(origin, target)
-        # A mutant may leave something unused behind, and that is no reason not to build it.
-        lists = os.path.join(self.source, "CMakeLists.txt")
-        with open(lists, encoding="utf-8") as file:
-            text = file.read()
-        with open(lists, "w", encoding="utf-8") as file:
-            file.write(text.replace(" -Werror", ""))
-        self.must("configuring", ["cmake", "-S", self.source, "-B", self.build, "-G", "Ninja",
-                                  "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_FLAGS=-O1 -w",
-                                  "-DCMAKE_CXX_COMPILER=clang++", "-DCMAKE_UNITY_BUILD=ON"])
+        for path in sorted({path for mutant in mutants for path in mutant.files}):
+            self.compile_alone(path)
+        self.must("configuring", ["cmake", "-S", self.source, "--preset", "release",
+                                  "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld"])
+        self.must("building", self.ninja(*PROGRAMS))
+        shutil.copytree(os.path.join(self.build, "bin"), self.sound)
 
-    def ninja(self, suite):
-        return ["ninja", "-C", self.build, "-j", str(self.jobs), suite[1]]
+    def compile_alone(self, path: str) -> None:
+        """Then a patch of this file builds in seconds, even if it leaves something unused."""
+        folder = os.path.dirname(path)
+        while not os.path.exists(lists := os.path.join(self.source, folder, "CMakeLists.txt")):
+            folder = os.path.dirname(folder)
+        with open(lists, "a", encoding="utf-8") as file:
+            file.write(f"set_source_files_properties({os.path.relpath(path, folder)} PROPERTIES\n"
+                       '  SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS "-Og;-w")\n')
 
-    def program(self, suite):
-        return os.path.join(self.build, "bin", suite[1])
+    def ninja(self, *programs):
+        return ["ninja", "-C", self.build, "-j", str(self.jobs), *programs]
 
-    def fingerprint(self, suite):
-        with open(self.program(suite), "rb") as file:
-            return hashlib.sha256(file.read()).digest()
+    def failure_of(self, suite: Suite) -> str | None:
+        """The output of the suite, if it fails with the mutant and passes without it."""
+        program = os.path.join(self.build, "bin", suite.program)
+        status, output = self.run([program, *suite.arguments], SUITE_SECONDS_MAX)
+        if status == 0:
+            return None
+        if suite.name not in self.passed:
+            self.must(f"{suite.name} without a mutant",
+                      [os.path.join(self.sound, suite.program), *suite.arguments],
+                      SUITE_SECONDS_MAX)
+            self.passed.add(suite.name)
+        return output
 
     def apply(self, mutant, *options):
         return self.run(["patch", "-p1", "--batch", "--no-backup-if-mismatch", "--reject-file=-",
@@ -150,83 +179,47 @@ def reason(output):
     return lines[-1] if lines else "it ended without a word"
 
 
-class Verdict:
-    def __init__(self):
-        self.seconds = 0.0
-        self.suite = None  # that noticed
-        self.said = ""
-        self.broken = ""  # why it could not be tried
-
-    def open(self):
-        return self.suite is None and not self.broken
-
-
-def begin(workshop, suite):
-    """Builds the suite without a mutant, and sees that it passes: else it would notice anything."""
-    begun = time.monotonic()
-    workshop.must(f"building {suite[0]}", workshop.ninja(suite))
-    built = time.monotonic()
-    status, output = workshop.run([workshop.program(suite)] + suite[2], SUITE_SECONDS_MAX)
-    if status != 0:
-        raise SystemExit(f"run.py: {suite[0]} fails without a mutant:\n{tail(output, 30)}")
-    show("(no mutant)", "passed", suite[0], time.monotonic() - built,
-         f"built in {built - begun:.0f} s")
-    return workshop.fingerprint(suite)
+def judge(workshop: Workshop, mutant: Mutant, suites: list[Suite]) -> tuple[str, str]:
+    """The verdict on the source as it is now, and its reason."""
+    built = set()
+    for suite in mutant.likeliest_first(suites):
+        if suite.program not in built:
+            status, output = workshop.run(workshop.ninja(suite.program))
+            if status != 0:
+                return "BROKEN", "it does not build:\n" + tail(output, 20)
+            built.add(suite.program)
+        if (failure := workshop.failure_of(suite)) is not None:
+            return "caught", f"{suite.name}: {reason(failure)}"
+    return "SURVIVED", mutant.what
 
 
-def judge(workshop, suite, sound, verdict):
-    """Builds the suite as the source is now, and runs it if it is another then."""
-    status, output = workshop.run(workshop.ninja(suite))
-    if status != 0:
-        verdict.broken = "it does not build:\n" + tail(output, 20)
-    elif workshop.fingerprint(suite) != sound:
-        status, output = workshop.run([workshop.program(suite)] + suite[2], SUITE_SECONDS_MAX)
-        if status != 0:
-            verdict.suite, verdict.said = suite[0], reason(output)
-
-
-def try_one(workshop, suite, sound, mutant, verdict):
-    begun = time.monotonic()
+def try_one(workshop: Workshop, mutant: Mutant, suites: list[Suite]) -> tuple[str, str]:
     status, output = workshop.apply(mutant, "--forward", "--dry-run")
     if status != 0:
-        verdict.broken = "the patch does not apply any more:\n" + tail(output, 10)
-        return
+        return "BROKEN", "the patch does not apply any more:\n" + tail(output, 10)
+    # `patch --reverse` may put a deleted line back at another place.
+    paths = [pathlib.Path(workshop.source, name) for name in mutant.files]
+    originals = {path: path.read_bytes() for path in paths}
     workshop.apply(mutant, "--forward")
-    judge(workshop, suite, sound, verdict)
-    status, output = workshop.apply(mutant, "--reverse")
-    if status != 0:
-        raise SystemExit(f"run.py: {mutant.name} cannot be taken back:\n{tail(output, 10)}")
-    verdict.seconds += time.monotonic() - begun
-
-
-def show(name, verdict, suite, seconds, said):
-    print(f"{name:<32} {verdict:<8} {suite:<19} {seconds:6.1f} s  {said}", flush=True)
+    verdict = judge(workshop, mutant, suites)
+    for path, content in originals.items():
+        path.write_bytes(content)
+    return verdict
 
 
 def run_all(mutants, suites, jobs):
-    verdicts = {mutant.name: Verdict() for mutant in mutants}
     workshop = Workshop(jobs)
+    failed = 0
     try:
-        workshop.prepare()
-        for suite in suites:
-            left = [mutant for mutant in mutants if verdicts[mutant.name].open()]
-            if not left:
-                break
-            sound = begin(workshop, suite)
-            for mutant in left:
-                verdict = verdicts[mutant.name]
-                try_one(workshop, suite, sound, mutant, verdict)
-                if verdict.suite:
-                    show(mutant.name, "caught", verdict.suite, verdict.seconds, verdict.said)
+        workshop.prepare(mutants)
+        for mutant in sorted(mutants, key=lambda mutant: mutant.files):
+            begun = time.monotonic()
+            verdict, why = try_one(workshop, mutant, suites)
+            failed += verdict != "caught"
+            print(f"{mutant.name:<38} {verdict:<8} {time.monotonic() - begun:6.1f} s  {why}",
+                  flush=True)
     finally:
         workshop.remove()
-    failed = 0
-    for mutant in mutants:
-        verdict = verdicts[mutant.name]
-        if verdict.suite is None:
-            failed += 1
-            why = "BROKEN" if verdict.broken else "SURVIVED"
-            show(mutant.name, why, "-", verdict.seconds, verdict.broken or mutant.what)
     print(f"{len(mutants) - failed} passed, {failed} failed")
     return 1 if failed else 0
 
@@ -236,8 +229,8 @@ def main():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--list", action="store_true", help="print the mutants and do nothing")
     parser.add_argument("--only", metavar="NAME", nargs="+", help="try these mutants alone")
-    parser.add_argument("--suites", metavar="NAME", nargs="+", help="use these suites alone",
-                        choices=[suite[0] for suite in SUITES])
+    parser.add_argument("--suites", metavar="TEXT", nargs="+", default=[""],
+                        help="use only the suites that have such a text in their names")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 2,
                         help="compilers to run at the same time")
     options = parser.parse_args()
@@ -256,7 +249,9 @@ def main():
             raise SystemExit(f"run.py: {name} is missing; deploy/packages.sh --tests installs it")
     # What is told to stop clears up first.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    suites = [suite for suite in SUITES if not options.suites or suite[0] in options.suites]
+    suites = [suite for suite in all_suites() if any(text in suite.name for text in options.suites)]
+    if not suites:
+        parser.error('no suite has such a name; try "actors/raft" or "seeds of mounts"')
     return run_all(mutants, suites, options.jobs)
 
 
