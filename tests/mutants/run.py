@@ -72,9 +72,11 @@ class Mutant:
     def likeliest_first(self, suites: list[Suite]) -> list[Suite]:
         """First the suites that the patch names, then the unit tests with the most similar path."""
         own = stems(" ".join([self.name, *self.files]))
+        part = "/".join(["tests", *self.files[0].split("/")[:2]])  # such as tests/actors/raft
         return sorted(suites, key=lambda suite: (
             not any(hint in suite.name for hint in self.hints),
-            suite.program == "dfs_sim", -len(own & stems(suite.name))))
+            suite.program == "dfs_sim", not suite.name.startswith(part),
+            -len(own & stems(suite.name))))
 
 
 class Workshop:
