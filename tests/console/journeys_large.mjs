@@ -51,7 +51,9 @@ async function works_in_a_large_folder({ desk, user, home, scratch }) {
 
   await longest();
   await box.fill(`e ${many - 1}`);
-  await person.text(`${many < 10000 ? many : many.toLocaleString("en")} items`);
+  // Each request for 1,000 names gets the usual 10 s.
+  await page.getByText(`${many < 10000 ? many : many.toLocaleString("en")} items`).first()
+    .waitFor({ timeout: many * 10 });
   await person.row(last).waitFor();
   await box.fill("");
   await person.row("note 0.txt").click();
