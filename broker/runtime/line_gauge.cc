@@ -10,6 +10,15 @@
 
 namespace dfs {
 
+bool Congestion::judge(const Sample& sample, Instant now) {
+  remote_ = sample.fastest_trip >= kRemote;
+  // A download sends almost nothing. It sees the losses only as gaps in what arrives.
+  if (sample.out_of_order != out_of_order_) lossy_until_ = now + Line::kStallMax;
+  out_of_order_ = sample.out_of_order;
+  // The kernel of a frozen process acknowledges what it gets, so it causes no retransmissions.
+  return remote_ && (sample.long_trip >= kQueued || sample.retransmits || now < lossy_until_);
+}
+
 void LineGauge::connected(int descriptor, Instant now) {
   *this = LineGauge();
   descriptor_ = descriptor;
@@ -35,11 +44,13 @@ const Line& LineGauge::look(Instant now) {
   line_.received = info.tcpi_bytes_received;
   line_.leaving = static_cast<uint64_t>(std::max(leaving, 0));
   line_.round_trip = std::chrono::microseconds(info.tcpi_rtt);
+  Congestion::Sample sample;
   // Before the first sample, the kernel reports the largest number as the fastest round trip.
-  remote_ = std::chrono::microseconds(std::min(info.tcpi_min_rtt, info.tcpi_rtt)) >= kRemote;
-  const Duration long_trip = line_.round_trip + std::chrono::microseconds(info.tcpi_rttvar);
-  // The kernel of a frozen process acknowledges what it gets, so it causes no retransmissions.
-  line_.congested = remote_ && (long_trip >= kQueued || info.tcpi_retransmits > 0);
+  sample.fastest_trip = std::chrono::microseconds(std::min(info.tcpi_min_rtt, info.tcpi_rtt));
+  sample.long_trip = line_.round_trip + std::chrono::microseconds(info.tcpi_rttvar);
+  sample.retransmits = info.tcpi_retransmits > 0;
+  sample.out_of_order = info.tcpi_rcv_ooopack;
+  line_.congested = congestion_.judge(sample, now);
   const auto milliseconds = static_cast<uint64_t>(since / std::chrono::milliseconds(1));
   complete_ = std::min(line_.received, complete_ + kBesidesPerSecond * milliseconds / 1000);
   if (completed_) complete_ = line_.received;

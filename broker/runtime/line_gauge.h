@@ -8,6 +8,29 @@
 
 namespace dfs {
 
+// Decides `Line::congested` for one connection.
+class Congestion {
+ public:
+  // A connection whose fastest round trip takes this long leaves the local network.
+  static constexpr Duration kRemote = std::chrono::milliseconds(10);
+  // With round trips this long, the queues of such a line are full or its end is very far away.
+  static constexpr Duration kQueued = std::chrono::milliseconds(200);
+
+  struct Sample {
+    Duration fastest_trip{0};
+    Duration long_trip{0};      // the mean round trip plus its deviation
+    bool retransmits = false;   // this side repeats a packet now
+    uint32_t out_of_order = 0;  // all packets that have arrived behind a gap
+  };
+  bool judge(const Sample& sample, Instant now);
+  bool is_remote() const { return remote_; }
+
+ private:
+  bool remote_ = false;
+  uint32_t out_of_order_ = 0;
+  Instant lossy_until_{};
+};
+
 class LineGauge {
  public:
   // Nothing at all for so long means that the other end is frozen or gone: libzmq on that side
@@ -19,15 +42,10 @@ class LineGauge {
   // Between two looks at the same connection; who asks sooner is told the same again.
   static constexpr Duration kPeriod = std::chrono::milliseconds(20);
 
-  // A connection whose fastest round trip takes this long leaves the local network.
-  static constexpr Duration kRemote = std::chrono::milliseconds(10);
-  // With round trips this long, the queues of such a line are full or its end is very far away.
-  static constexpr Duration kQueued = std::chrono::milliseconds(200);
-
   // The connection has this descriptor from now on. libzmq owns it: it may be closed, or be another
   // connection's, for a moment before that is known here, so it is only read.
   void connected(int descriptor, Instant now);
-  bool is_remote() const { return remote_; }
+  bool is_remote() const { return congestion_.is_remote(); }
   int descriptor() const { return descriptor_; }  // or -1
   // A message came whole; what has come by the next look belongs to it.
   void completed() { completed_ = true; }
@@ -46,7 +64,7 @@ class LineGauge {
  private:
   int descriptor_ = -1;
   Line line_;
-  bool remote_ = false;
+  Congestion congestion_;
   Instant looked_{};
   bool completed_ = false;
   uint64_t complete_ = 0;  // of line_.received: what belongs to whole messages

@@ -22,6 +22,7 @@ dfs_test_suite(broker
   runtime/events_test.cc
   runtime/frames_test.cc
   runtime/intake_test.cc
+  runtime/line_gauge_test.cc
   runtime/link_troubles_test.cc
   runtime/poller_test.cc
   runtime/pool_test.cc

@@ -353,14 +353,19 @@ void BlockReader::judge_silence(Race& race) {
 }
 
 // The range that found a node slow is soon served by another, so this goes on looking. The node has
-// a request to answer; nothing from it by the deadline means that it has failed.
+// a request to answer; nothing from it by the deadline means that it has failed. The line may show
+// its congestion only during this wait.
 Task<void> BlockReader::confirm_silence(NodeId node, Link link) {
   const Duration deadline = transfer_.options.part_deadline + transfer_.patience(link);
+  const Duration pause =
+      std::max<Duration>(deadline - transfer_.options.hedge_after, milliseconds(1));
   const Instant heard = transfer_.health.last_heard(node);
-  DFS_AWAIT(sleep(transfer_.bench.bus,
-                  std::max<Duration>(deadline - transfer_.options.hedge_after, milliseconds(1))));
-  if (transfer_.health.last_heard(node) != heard) co_return;
-  const auto ms = std::chrono::duration_cast<milliseconds>(deadline).count();
+  const Instant since = transfer_.bench.bus.now() - transfer_.options.hedge_after;
+  do {
+    DFS_AWAIT(sleep(transfer_.bench.bus, pause));
+    if (transfer_.health.last_heard(node) != heard) co_return;
+  } while (transfer_.line_may_stall(link, since));
+  const auto ms = (transfer_.bench.bus.now() - since) / milliseconds(1);
   const Error error{Code::timeout, "no answer for " + std::to_string(ms) + " ms"};
   transfer_.health.fail(node, error.describe());
 }

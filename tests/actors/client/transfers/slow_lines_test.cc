@@ -128,6 +128,30 @@ TEST_SUITE("client") {
     CHECK(cluster.logged("storage node failed, using others") == 0);
   }
 
+  TEST_CASE("a reader blames no node if the line shows its congestion late") {
+    FakeCluster cluster(2, 2, 4 * kMiB);
+    const std::string bytes = pattern(kMiB);
+    REQUIRE(cluster.put(bytes).ok());
+    for (auto& [id, node] : cluster.nodes) node.latency = seconds(4);
+    cluster.bus.after(seconds(1), [&] {
+      for (const NodeId id : {1, 2}) cluster.bus.lines[cluster.link_of(id)].congested = true;
+    });
+    CHECK(cluster.get() == bytes);
+    CHECK(cluster.logged("storage node slow, asking others too") > 0);
+    CHECK(cluster.logged("storage node failed, using others") == 0);
+  }
+
+  TEST_CASE("a reader does not wait for a frozen node behind a congested line") {
+    FakeCluster cluster(2, 2, 4 * kMiB);
+    const std::string bytes = pattern(32 * kMiB);
+    REQUIRE(cluster.put(bytes).ok());
+    for (const NodeId id : {1, 2}) cluster.bus.lines[cluster.link_of(id)].congested = true;
+    cluster.freeze(1);
+    const Instant begun = cluster.bus.now();
+    CHECK(cluster.get() == bytes);
+    CHECK(cluster.bus.now() - begun < seconds(3));
+  }
+
   TEST_CASE("a handshake that takes too long on a congested line costs no copy") {
     FakeCluster cluster(2, 2, 4 * kMiB);
     for (const NodeId id : {1, 2}) {
