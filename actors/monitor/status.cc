@@ -89,6 +89,14 @@ std::vector<std::string> troubles_of(const Heartbeat& beat) {
   return troubles;
 }
 
+// The groups show a loss only after the next round of the repairs.
+bool reports_new_losses(const Leadership& head, const NodeStatus& node) {
+  if (node.heartbeat.losses == 0) return false;
+  Rows rows(head.table);
+  const auto row = rows.require<NodeRow>(keys::node(node.view.node));
+  return !row || has_new_losses(*row, &node.heartbeat);
+}
+
 void append(std::string& reasons, const std::string& reason) {
   if (!reasons.empty()) reasons += "; ";
   reasons += reason;
@@ -152,7 +160,9 @@ std::string HeadReports::health(ClusterStatus& status) const {
       if (node.view.standing == NodeStanding::out) status.reason += ", and was given up";
       if (includes(status.maintenance.nodes, node.view.node)) status.reason += ", in maintenance";
     } else {
-      for (const std::string& trouble : troubles_of(node.heartbeat)) {
+      std::vector<std::string> troubles = troubles_of(node.heartbeat);
+      if (reports_new_losses(head_, node)) troubles.emplace_back("may lack blocks");
+      for (const std::string& trouble : troubles) {
         append(status.reason, name + " at " + node.view.endpoint + " " + trouble);
       }
     }
@@ -204,6 +214,9 @@ void HeadReports::tell_tolerance(ClusterStatus& status) const {
       absent_now(cluster, head_.members, heads, head_.settings.down_after, head_.bus.now());
   for (const NodeId node : status.maintenance.nodes) {
     absent = std::move(absent) + whole_machine(cluster, heads, *cluster.node(node));
+  }
+  for (const NodeStatus& node : status.nodes) {
+    if (reports_new_losses(head_, node)) absent.nodes.insert(node.view.node);
   }
   status.may_fail = tolerance(cluster, heads, absent);
   if (row != nullptr) status.may_fail.text += "; the machine in maintenance counts as stopped";

@@ -119,6 +119,22 @@ TEST_CASE("what a node loses while it is filled is not forgotten") {
   CHECK(test.began.back().second.as_of > first.second.as_of);
 }
 
+TEST_CASE("the health is not ok from the report of a loss until its repair") {
+  TestStorages test;
+  test.join_all(2);
+  test.use_all("/f");
+  REQUIRE(test.ask(GetStatus())->may_fail.by_pools.empty());
+  test.lose(2);
+  const auto status = test.ask(GetStatus());
+  REQUIRE(status->groups_degraded == 0);
+  CHECK(status->health == "degraded");
+  CHECK(status->reason.ends_with("may lack blocks"));
+  CHECK(status->may_fail.by_pools == std::vector<std::string>{"default"});
+  CHECK(test.run_until([&] { return test.ask(GetStatus())->health == "ok"; }));
+  CHECK(test.events("node-lacking").size() == 1);
+  CHECK(test.whole(2));
+}
+
 TEST_CASE("losses are handled once, whoever leads, and again after a restart of the node") {
   TestStorages test;
   test.join_all(2);
