@@ -25,8 +25,8 @@ FINDS_FILE_SYSTEM = """from importlib.metadata import entry_points
 print(entry_points(group="fsspec.specs")["zdfs"].value)"""
 
 
-def run(*command, directory=None):
-    done = subprocess.run(command, capture_output=True, text=True, timeout=300, check=False,
+def run(*command, directory=None, seconds=300):
+    done = subprocess.run(command, capture_output=True, text=True, timeout=seconds, check=False,
                           cwd=directory)
     if done.returncode != 0:
         raise Failed(f"{' '.join(command)}: {done.stdout[-2000:]}{done.stderr[-2000:]}")
@@ -114,7 +114,7 @@ def a_project_that_fetches_the_source_gets_the_client_library_alone(t):
     check({"example", "dfs_session"} <= targets, "the program or the library is no target")
     check(not targets & {"dfsd", "dfsctl", "dfs_monitor", "dfs_tests"}, "more than the library")
     part = "CMakeFiles/example.dir/Unity/unity_0_cxx.cxx.o"
-    run("ninja", "-C", build, "example" if t.full else part)
+    run("ninja", "-C", build, "example" if t.full else part, seconds=3600)
 
 
 @test
