@@ -134,8 +134,8 @@ Task<Result<void>> DiskDrain::move_block(size_t disk, BlockKey key, BlockRow row
   co_return copied ? outcome : copied;
 }
 
-// The header names the file and the shard, so the block does not move without it. A check flags
-// such a block as bad, and the cluster repairs it.
+// The header names the file and the shard, so the block does not move without it. The store flags
+// such a block as bad, and the cluster repairs it. A check tells damage from a passing failure.
 Task<Result<ExtentHeader>> DiskDrain::header_of(BlockStore& source, BlockKey key, BlockRow row) {
   Completion<BlockStore::Headers> read;
   source.headers({key}, read.fire());

@@ -147,8 +147,9 @@ void BlockStore::headers(const std::vector<BlockKey>& keys, std::function<void(H
     const auto row = find_block(index_, keys[i]);
     if (row && *row && !removing_.contains(keys[i])) (*jobs)[i] = read_job(keys[i], **row);
   }
+  const auto damage = std::make_shared<std::map<size_t, Error>>();
   const Result<void> queued = try_run(
-      [found, jobs, &disk = disk_] {
+      [found, jobs, damage, &disk = disk_] {
         std::map<std::string, std::shared_ptr<File>> files;
         for (size_t i = 0; i < jobs->size(); ++i) {
           const auto& job = (*jobs)[i];
@@ -157,10 +158,17 @@ void BlockStore::headers(const std::vector<BlockKey>& keys, std::function<void(H
           if (job->file == nullptr) job->file = file;
           auto header = read_header(disk, *job);
           file = job->file;
-          if (header) (*found)[i] = std::move(*header);
+          if (header) {
+            (*found)[i] = std::move(*header);
+          } else if (job->damaged) {
+            damage->emplace(i, header.error());
+          }
         }
       },
-      [found, done] { done(std::move(*found)); });
+      [this, found, jobs, damage, done] {
+        for (const auto& [i, error] : *damage) quarantine((*jobs)[i]->key, (*jobs)[i]->row, error);
+        done(std::move(*found));
+      });
   if (!queued) done(Headers(keys.size()));
 }
 

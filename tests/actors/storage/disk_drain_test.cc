@@ -182,7 +182,13 @@ TEST_SUITE("storage") {
   TEST_CASE("a damaged block keeps its directory until it is repaired") {
     NodeWithNewDisk node;
     const BlockRow row = **find_block(node.table, {7, 1, 5});
-    node.disk.flip(segment_path("/data", row.segment), row.data_offset());
+    const std::string segment = segment_path("/data", row.segment);
+    SUBCASE("in its data") {
+      node.disk.flip(segment, row.data_offset());
+    }
+    SUBCASE("in its header") {
+      node.disk.flip(segment, row.offset + 20);
+    }
     REQUIRE(node.control(DiskAction::drain).ok());
     node.pass(1s);
     CHECK(node.old_disk().blocks == 1);

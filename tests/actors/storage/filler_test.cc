@@ -158,6 +158,21 @@ TEST_SUITE("storage") {
     CHECK(nodes.hint(3, 1).path == "/f");
   }
 
+  TEST_CASE("a fill ends although it is the first to meet a damaged header at its only source") {
+    Nodes nodes(2);
+    nodes.set_group({1});
+    for (const uint64_t object : {1u, 2u}) REQUIRE(nodes.put(1, object, noise(object, kSmall)));
+    nodes.world.run_for(seconds(4));
+    nodes.node(1).disk().flip(storage::segment_path("/data", 1), 4096 + 100);
+    nodes.set_group({1, 2});
+    REQUIRE(nodes.ask(1, GetDigests{{Nodes::kGroup}})->message.damaged == 0);
+    const FillGroupReply reply = nodes.fill(2, nodes.fill_request({1}));
+    CHECK(reply.state == FillState::done);
+    CHECK(reply.blocks_done == 1);
+    CHECK(reply.blocks_unreadable == 1);
+    CHECK(nodes.ask(1, GetDigests{{Nodes::kGroup}})->message.damaged == 1);
+  }
+
   TEST_CASE("equal digests end a fill without a list or a block") {
     Nodes nodes(2);
     nodes.set_group({1, 2});
