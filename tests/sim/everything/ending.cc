@@ -99,7 +99,9 @@ Done expect_no_blocks(Stage& stage) {
 Done release_tasks(Stage& stage) {
   DFS_AWAIT_VALUE(const TaskList list, ask_monitor(stage.client(), ListTasks{.idle = true}));
   for (const TaskView& task : list.tasks) {
-    if (task.state == TaskState::paused) {
+    // A stopped rebalance shows as paused only when its last groups have moved.
+    const bool may_be_stopped = task.kind == "rebalance" && task.groups_left > 0;
+    if (task.state == TaskState::paused || may_be_stopped) {
       DFS_AWAIT_OK(stage.client().control_task({task.id, TaskAction::resume}));
     }
     if (task.limit != 0) DFS_AWAIT_OK(stage.client().control_task({task.id, TaskAction::limit}));
