@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/histories.h"
+#include "tests/sim/archive/simulation.h"
 
 using namespace dfs;
 using namespace dfs::sim;
@@ -89,5 +90,12 @@ TEST_SUITE("sim") {
     }
     check_seed(1562, draw_mount_options);  // a fill took a damaged block for a deleted one
     check_seed(291, draw_bucket_options);  // a batch that outlasted its period ended all expiry
+    check_seed(346, draw_mount_options);   // a block with a damaged header still counted as good
+  }
+
+  TEST_CASE("a restore takes no dead node for alive because a broker repeats its heartbeat") {
+    const Findings findings = simulate_loss_of_heads(draw_archive_options(651), false).findings;
+    for (const std::string& fault : findings.faults) FAIL_CHECK(fault);
+    CHECK(findings.files_checked > 0);
   }
 }

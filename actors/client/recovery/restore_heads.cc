@@ -1,6 +1,7 @@
 #include "actors/client/recovery/restore_heads.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -75,6 +76,15 @@ class HeadsRestore {
     }
   }
 
+  // A broker repeats the last heartbeat of a dead node. So a node that has not reported to the
+  // waiting head must send a second one.
+  bool is_alive(const NodeStatus& node) {
+    if (node.heartbeat.sequence == 0) return false;
+    if (std::ranges::count(summary_.state.nodes, node.view.node) > 0) return true;
+    const auto first = first_beats_.try_emplace(node.view.node, node.heartbeat.sequence).first;
+    return first->second != node.heartbeat.sequence;
+  }
+
   // The restored table shows the nodes as they were. Only a heartbeat tells that one is there.
   Task<Result<std::vector<NodeView>>> await_nodes() {
     const std::vector<NodeId>& reported = summary_.state.nodes;
@@ -85,7 +95,7 @@ class HeadsRestore {
       bool awaits = false;
       for (const NodeStatus& node : status.nodes) {
         const bool is_up = node.view.state == NodeState::up;
-        if (is_up && node.heartbeat.sequence > 0) {
+        if (is_up && is_alive(node)) {
           nodes.push_back(node.view);
         } else {
           awaits = awaits || is_up || std::ranges::count(reported, node.view.node) > 0;
@@ -199,6 +209,7 @@ class HeadsRestore {
   Client& client_;
   const RestoreOptions options_;
   std::string phase_;
+  std::map<NodeId, uint64_t> first_beats_;
   std::set<std::string> missing_;  // the paths of the files that lack blocks
   std::set<std::tuple<std::string, std::string, std::string>> missing_former_;
   RestoreSummary summary_;

@@ -89,6 +89,7 @@ TEST_SUITE("sim") {
   TEST_CASE("with everything on, seeds that found a fault find none any more") {
     check_scenario(draw_scenario(135));  // repairs took the room that a new pack needs
     check_scenario(draw_scenario(125));  // a new pack fitted into the node, but into no directory
+    check_scenario(draw_scenario(577));  // the simulation did not resume a stopped rebalance
   }
 
   TEST_CASE("with everything on, a seed gives the same history each time") {
