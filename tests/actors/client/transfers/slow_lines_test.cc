@@ -141,6 +141,27 @@ TEST_SUITE("client") {
     CHECK(cluster.logged("storage node failed, using others") == 0);
   }
 
+  TEST_CASE("late congestion excuses a silent node only for two thirds of the deadline") {
+    FakeCluster cluster(2, 2, 4 * kMiB);
+    const std::string bytes = pattern(kMiB);
+    REQUIRE(cluster.put(bytes).ok());
+    for (auto& [id, node] : cluster.nodes) node.latency = seconds(8);
+    cluster.bus.after(seconds(1), [&] {
+      for (const NodeId id : {1, 2}) cluster.bus.lines[cluster.link_of(id)].congested = true;
+      for (auto& [id, node] : cluster.nodes) node.latency = seconds(2);
+    });
+    std::vector<size_t> blamed;
+    for (const int ms : {5900, 7900}) {
+      cluster.bus.after(milliseconds(ms), [&] {
+        blamed.push_back(cluster.logged("storage node failed, using others"));
+      });
+    }
+    TransferOptions options;
+    options.deadline = seconds(9);
+    CHECK(cluster.get(options) == bytes);
+    CHECK(blamed == std::vector<size_t>{0, 2});
+  }
+
   TEST_CASE("a reader does not wait for a frozen node behind a congested line") {
     FakeCluster cluster(2, 2, 4 * kMiB);
     const std::string bytes = pattern(32 * kMiB);
