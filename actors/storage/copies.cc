@@ -80,7 +80,8 @@ void Copies::on(const Envelope& request, const GetDigests& wanted) {
   }
   DigestList list;
   list.epoch = membership_.epoch();
-  const VolumesStats stats = store_.stats();
+  // The leader takes all used space beyond the digests for data of other programs.
+  const VolumesStats stats = store_.stats(Transit::left_out);
   list.damaged = stats.sum.bad;
   if (wanted.groups.empty()) {
     list.space = stats.classes;

@@ -33,6 +33,7 @@ void add(BlockStoreStats& sum, const BlockStoreStats& one) {
   sum.total_bytes += one.total_bytes;
   sum.used_bytes += one.used_bytes;
   sum.live_bytes += one.live_bytes;
+  sum.transit_bytes += one.transit_bytes;
   sum.blocks += one.blocks;
   sum.bad += one.bad;
   sum.jobs += one.jobs;
@@ -533,7 +534,7 @@ void Volumes::refresh_space() {
   on_each([](Volume& volume) { volume.store->refresh_space(); });
 }
 
-VolumesStats Volumes::stats() const {
+VolumesStats Volumes::stats(Transit transit) const {
   VolumesStats stats;
   std::map<std::string, BlockStoreStats> classes;
   std::map<std::string, uint64_t> to_move;  // bytes, by class
@@ -546,6 +547,10 @@ VolumesStats Volumes::stats() const {
       continue;
     }
     BlockStoreStats own = volume.store->stats();
+    if (transit == Transit::left_out) {
+      own.used_bytes -= std::min(own.used_bytes, own.transit_bytes);
+      own.live_bytes -= std::min(own.live_bytes, own.transit_bytes);
+    }
     if (volume.draining && any_stays) {
       own.total_bytes = 0;
       own.used_bytes = own.live_bytes;

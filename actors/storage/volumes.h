@@ -30,6 +30,9 @@ struct VolumesStats {
   std::vector<ClassSpace> classes = {};  // of the directories in use, by name
 };
 
+// Whether the used space includes blocks that are being written or removed.
+enum class Transit { counted, left_out };
+
 uint64_t room_in(const BlockStoreStats& stats);  // for the blocks of clients
 
 // The contracts are those of BlockStore. What a failed directory held is as if it had never been
@@ -112,7 +115,7 @@ class Volumes {
 
   void flush(std::function<void()> done);
   void refresh_space();
-  VolumesStats stats() const;
+  VolumesStats stats(Transit transit = Transit::counted) const;
   size_t writes() const;
 
  private:

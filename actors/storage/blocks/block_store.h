@@ -72,10 +72,11 @@ struct ReadOutcome {
 struct BlockStoreStats {
   uint64_t total_bytes = 0;
   uint64_t used_bytes = 0;
-  uint64_t live_bytes = 0;  // of extents
-  uint64_t blocks = 0;      // good and bad
-  uint64_t bad = 0;         // found damaged and not yet replaced
-  uint32_t jobs = 0;        // on the pool
+  uint64_t live_bytes = 0;     // of extents
+  uint64_t transit_bytes = 0;  // of those: being written or removed, and thus in no digest
+  uint64_t blocks = 0;         // good and bad
+  uint64_t bad = 0;            // found damaged and not yet replaced
+  uint32_t jobs = 0;           // on the pool
   uint64_t bytes_written = 0;
   uint64_t bytes_read = 0;
   uint64_t syncs = 0;
@@ -299,6 +300,7 @@ class BlockStore {
   RecentParts recent_parts_;
   PageSumCache page_sums_;
   Digests digests_;
+  uint64_t removing_bytes_ = 0;
   ScrubRow scrub_;
   uint64_t bad_ = 0;
   uint64_t losses_ = 0;

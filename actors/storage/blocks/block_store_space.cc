@@ -392,12 +392,14 @@ void BlockStore::remove(std::vector<BlockKey> keys, const DeletionProof& proof,
            {{"blocks", uint64_t{blocks.size()}}, {"why", std::string(proof.why())}});
   for (const auto& [key, row] : blocks) {
     if (!row.bad) digests_.take(key, row.length, row.crc32c);
+    removing_bytes_ += row.bytes();
   }
   auto outcome = std::make_shared<Result<void>>();
   run([outcome, batch, &index = index_] { *outcome = index.write(batch, Durability::synced); },
       [this, blocks, outcome, done = std::move(done)] {
         for (const auto& [key, row] : blocks) {
           removing_.erase(key);
+          removing_bytes_ -= row.bytes();
           if (!*outcome && !row.bad) digests_.add(key, row.length, row.crc32c);
           if (*outcome && row.bad) --bad_;
         }
@@ -456,6 +458,7 @@ BlockStoreStats BlockStore::stats() const {
     stats.used_bytes = minus(space_.total_bytes, unused);
   }
   stats.live_bytes = segments_.used_bytes();
+  stats.transit_bytes = segments_.unsettled_bytes() + removing_bytes_;
   stats.blocks = segments_.blocks();
   stats.bad = bad_;
   stats.jobs = jobs_;

@@ -52,6 +52,7 @@ std::optional<Place> Segments::allocate(uint64_t bytes) {
       segment->unsettled[place.offset] = bytes;
       segment->end += bytes;
       used_bytes_ += bytes;
+      unsettled_bytes_ += bytes;
       return place;
     }
     // A spare that is too small as well would be given up unused; the caller makes a larger one.
@@ -68,6 +69,7 @@ std::optional<FreeRange> Segments::settle(Segment& segment, uint64_t offset, uin
   DFS_ASSERT(found != segment.unsettled.end() && found->second >= bytes);
   const uint64_t slack = found->second - bytes;
   const uint64_t allocated_end = offset + found->second;
+  unsettled_bytes_ -= found->second;
   segment.unsettled.erase(found);
   segment.live_bytes += bytes;
   ++segment.live_blocks;
@@ -89,6 +91,7 @@ std::optional<FreeRange> Segments::give_up(Segment& segment, uint64_t offset, bo
   if (segment.fenced) return std::nullopt;
   const uint64_t bytes = found->second;
   segment.unsettled.erase(found);
+  unsettled_bytes_ -= bytes;
   used_bytes_ -= bytes;
   if (!sealed && segment.end == offset + bytes) {
     segment.end = offset;

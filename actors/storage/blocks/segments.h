@@ -69,6 +69,7 @@ class Segments {
   bool closed(const Segment& segment) const;
 
   uint64_t used_bytes() const { return used_bytes_; }  // live and under way
+  uint64_t unsettled_bytes() const { return unsettled_bytes_; }
   uint64_t blocks() const { return blocks_; }
   uint64_t reserved_bytes() const;  // preallocated and free
 
@@ -81,6 +82,7 @@ class Segments {
   std::optional<uint32_t> spare_;
   uint32_t last_number_ = 0;
   uint64_t used_bytes_ = 0;
+  uint64_t unsettled_bytes_ = 0;
   uint64_t blocks_ = 0;
   LruList<uint32_t> readers_;  // the segments that have a `reader`
 };

@@ -122,6 +122,21 @@ TEST_SUITE("storage") {
     CHECK(all->digests.size() == 1);
   }
 
+  TEST_CASE("the space that comes with the digests has a block only when they have it") {
+    StorageSettings settings;
+    settings.capacity_bytes = 1 << 30;
+    Node node(settings);
+    const auto used = [&] {
+      node.step();
+      return reply_as<DigestList>(*node.reply(node.ask(GetDigests{})))->space.back().used_bytes;
+    };
+    const std::string bytes = content(1, kPartBytes + 5000);
+    node.write(bytes, 0);
+    CHECK(used() == 0);
+    node.write(bytes, kPartBytes);
+    CHECK(used() > bytes.size());
+  }
+
   TEST_CASE("copies are judged one by one, after all their bytes were read") {
     const std::string bytes = content(1, kPartBytes + 5000);
     Checks node(bytes);

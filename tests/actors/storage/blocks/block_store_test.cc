@@ -199,9 +199,25 @@ TEST_SUITE("storage") {
     f.store->abandon(id);
     f.settle();
     CHECK(f.store->stats().used_bytes == used);
+    CHECK(f.store->stats().transit_bytes == 0);
     CHECK(f.get(kKey).code() == Code::no_such_block);
     REQUIRE(f.put(kKey, bytes));
     CHECK(*f.get(kKey) == bytes);
+  }
+
+  TEST_CASE("a block is in transit from the start of its removal until its space is free") {
+    StoreFixture f({.directory = "/data", .segment_bytes = 8 << 20, .capacity_bytes = 64 << 20});
+    REQUIRE(f.start());
+    REQUIRE(f.put(kKey, content(11, 5000), kPartBytes));
+    const uint64_t used = f.store->stats().used_bytes;
+    f.bus->run_mode = FakeBus::RunMode::queued;
+    f.store->remove({kKey}, ProofForTests::make(), [](Result<void>) {});
+    CHECK(f.store->digest(kKey.group).blocks == 0);
+    CHECK(f.store->stats().transit_bytes == used);
+    f.bus->run_job();
+    f.settle();
+    CHECK(f.store->stats().used_bytes == 0);
+    CHECK(f.store->stats().transit_bytes == 0);
   }
 
   TEST_CASE("a block shorter than its capacity takes only what it needs") {
