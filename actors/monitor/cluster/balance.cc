@@ -23,9 +23,10 @@ constexpr size_t kLooks = 16;  // at the fullest and at the emptiest nodes, for 
 
 struct Node {
   BalanceNode is;
-  double held = 0;                 // bytes
-  double used = 0;                 // with what is expected
-  std::map<PoolId, double> seats;  // groups of each pool
+  double held = 0;                        // bytes
+  double used = 0;                        // with what is expected
+  std::map<PoolId, double> seats;         // groups of each pool
+  std::map<PoolId, double> awaited = {};  // more groups that it can get when it takes data again
   double part(double bytes) const {
     return bytes / static_cast<double>(std::max<uint64_t>(is.total, 1));
   }
@@ -60,10 +61,12 @@ class Balance {
     for (const Node& node : nodes_) whole += static_cast<double>(node.is.total);
     for (const BalanceGroup& group : groups) seats += static_cast<double>(group.members.size());
     const double expected = kExpected * fineness * whole / std::max(seats, 1.0);
+    // Groups without data get other nodes when a full node has room again.
+    const bool unused_stay = std::ranges::all_of(nodes, &BalanceNode::takes);
     for (const BalanceGroup& group : groups) {
       Group& own = groups_.emplace_back();
       own.is = group;
-      own.weight = static_cast<double>(group.bytes) + expected;
+      own.weight = static_cast<double>(group.bytes) + (group.used || unused_stay ? expected : 0);
       for (const NodeId member : group.members) {
         const auto found = places.find(member);
         if (found == places.end()) {
@@ -79,6 +82,7 @@ class Balance {
       meet(own, 1);
     }
     set_fair_seats();
+    set_awaited_seats();
   }
 
   std::vector<GroupMembers> decide(const BalanceGoal& goal) {
@@ -128,6 +132,19 @@ class Balance {
     }
     for (auto& [id, pool] : pools_) pool.per_byte = pool.seats / std::max(whole, 1.0);
   }
+  // Groups without data avoid a full node until it has deleted the copies that moved away.
+  void set_awaited_seats() {
+    const auto full = static_cast<double>(
+        std::ranges::count_if(nodes_, [](const Node& node) { return !node.is.takes; }));
+    for (size_t node = 0; node < nodes_.size(); ++node) {
+      if (nodes_[node].is.takes) continue;
+      for (const Group& group : groups_) {
+        if (group.is.used || group.has(node)) continue;
+        const auto places = static_cast<double>(group.members.size());
+        nodes_[node].awaited[group.is.pool] += std::min(1.0, places / full);
+      }
+    }
+  }
   double fair_seats(size_t node, PoolId pool) const {
     const Pool& its = pools_.at(pool);
     return std::min(its.groups, its.per_byte * room_of(nodes_[node]));
@@ -135,6 +152,10 @@ class Balance {
   double least_seats(size_t node, PoolId pool) const {
     const double share = fair_seats(node, pool);
     return share < 1 ? 0 : std::max(1.0, std::floor(share / 2));
+  }
+  bool can_spare_seat(size_t node, PoolId pool) {
+    const double then = nodes_[node].seats[pool] + std::floor(nodes_[node].awaited[pool]);
+    return then > least_seats(node, pool);
   }
 
   // Members that would fail together with `node`, in place of `without`: hosts before racks.
@@ -294,7 +315,7 @@ class Balance {
   bool take_any(size_t in, PoolId pool) {
     const std::vector<size_t> order = by_fullness();
     for (auto out = order.rbegin(); out != order.rend(); ++out) {
-      if (nodes_[*out].seats[pool] <= least_seats(*out, pool)) continue;
+      if (!can_spare_seat(*out, pool)) continue;
       if (move_best(*out, in, pool, [](const Group&) { return true; })) return true;
     }
     return false;
@@ -308,7 +329,7 @@ class Balance {
     for (Group& group : groups_) {
       if (pool && group.is.pool != *pool) continue;
       if (!may_exchange(group, out, in)) continue;
-      if (!pool && nodes_[out].seats[group.is.pool] <= least_seats(out, group.is.pool)) continue;
+      if (!pool && !can_spare_seat(out, group.is.pool)) continue;
       if (!suits(group)) continue;
       const Worth its = worth(group, out, in);
       if (best != nullptr && its >= least) continue;

@@ -32,7 +32,8 @@ struct BalanceGroup {
   uint64_t bytes = 0;  // of one copy
   bool free = true;    // it may change
   std::vector<NodeId>
-      hopeless;  // members that lack blocks and have no room for them: they go first
+      hopeless;      // members that lack blocks and have no room for them: they go first
+  bool used = true;  // false: it has never had data, and changes its nodes without a copy
 };
 
 struct BalanceGoal {

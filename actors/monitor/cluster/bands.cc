@@ -66,6 +66,7 @@ std::vector<BalanceGroup> join_bands(const std::vector<GroupView>& groups,
     BalanceGroup& band = joined.back();
     band.bytes = std::max(band.bytes, group.bytes);
     band.free = band.free && group.free;
+    band.used = band.used || group.used;
     append(band.members, group.members);
     append(band.hopeless, group.hopeless);
   }

@@ -116,6 +116,7 @@ std::vector<BalanceGroup> Repairs::groups_to_balance(const ClassView& disks) con
     group.pool = view.pool;
     group.members = view.members;
     group.bytes = bytes_of(view);
+    group.used = view.used;
     group.free = view.used && !is_moving(view) && !is_wanting(view);
     for (const NodeId member : view.members) {
       const bool full = !disks.accepts_writes(member);

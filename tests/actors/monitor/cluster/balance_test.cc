@@ -102,6 +102,16 @@ TEST_CASE("two full nodes and two empty ones: the first moves make groups that c
   CHECK(room.gap() < 0.03);
 }
 
+TEST_CASE("full nodes give up their share of the data while the unused groups avoid them") {
+  Room room;
+  for (const bool takes : {false, false, true, true}) room.add_node(100 * kGiB, takes);
+  room.add_groups(40, 0, {3, 4});
+  for (BalanceGroup& group : room.groups) group.used = group.free = false;
+  room.add_groups(24, 4 * kGiB, {1, 2});
+  CHECK(room.settle() == 24);
+  CHECK(room.gap() == 0);
+}
+
 TEST_CASE("a node that joins gets groups at once, however little or much there is") {
   for (const uint64_t bytes : {uint64_t{0}, kGiB / 100, kGiB}) {
     Room room;
