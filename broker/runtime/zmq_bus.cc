@@ -301,7 +301,10 @@ void ZmqBus::serve_connections(Actor& actor) {
   for (Connection* connection : polled_) {
     LinkNews news;
     if (std::exchange(connection->watcher_due, false)) news = read_watcher(connection->watcher);
-    if (news.descriptor >= 0) connection->gauge.connected(news.descriptor, now());
+    if (news.descriptor >= 0) {
+      connection->gauge.connected(news.descriptor, now());
+      look_at(*connection);
+    }
     if (connection->silent) news.end = std::max(news.end, LinkEnd::broke);
     const bool broke = news.end != LinkEnd::none;
     if (broke || news.established) note_news(connection->link, news);

@@ -95,6 +95,7 @@ class ZmqBus : public Bus, public Watching {
   bool is_direct(const Link& link);
   Result<Connection*> way_for(Type type, const Link& link);
   Result<Connection*> connect(const Link& link, const Link& key);
+  const Line& look_at(Connection& connection);
   void judge_lines();
   void note_sender(const Link& peer, zmq::message_t& last_frame);
   Result<std::string> key_for(const Link& link, const LinkParts& parts);

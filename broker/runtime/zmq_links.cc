@@ -71,9 +71,14 @@ Line ZmqBus::line(const Link& link) {
     line.congested = remote_;  // the packets that open the connection may be lost
     return line;
   }
-  const Line& line = found->second->gauge.look(now());
+  return look_at(*found->second);
+}
+
+// A link that has no connection yet is judged by this one.
+const Line& ZmqBus::look_at(Connection& connection) {
+  const Line& line = connection.gauge.look(now());
   round_trip_ = line.round_trip;
-  remote_ = found->second->gauge.is_remote();
+  remote_ = connection.gauge.is_remote();
   return line;
 }
 

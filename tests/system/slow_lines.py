@@ -119,6 +119,21 @@ def slow_lines_carry_files_both_ways(t: Any) -> None:
 
 @test
 @mostly_waits
+def slow_lines_may_lose_the_first_packets_of_nodes(t: Any) -> None:
+    """The client knows from its connection to the head that it is far away."""
+    cluster = HomeCluster(t, {"home": HOME})
+    there_and_back(cluster, "home", 100_000, "file")
+    cluster.network.block(["storage-1", "storage-2"], ["home"])
+    get = cluster.begin("get", "/file", t.path("late"), on="home")
+    time.sleep(2.5)
+    cluster.network.heal()
+    get.finish(0, 60)
+    check_equal(md5_of(t.path("late")), md5_of(t.path("file")), "what came back")
+    check_equal(cluster.blamed(), [], "nodes that were blamed")
+
+
+@test
+@mostly_waits
 def slow_lines_carry_trees_and_lists(t: Any) -> None:
     """Small files travel in commits, and lists in answers, of a hundred kilobytes and more; here in
     a cluster with keys and users."""
