@@ -93,6 +93,9 @@ void SafetyWatch::deleting(const Copy& copy) {
       records.pool(copy.key.group) == pool_of(id, home->second)) {
     return;
   }
+  // Without a surplus copy, the old place is still as safe as its pool demands.
+  const uint32_t needed = records.redundancy(copy.key.group).group_members();
+  if (copies_.nodes_with(copy.key).size() > needed) return;
   stage_.count("jobs: a node deletes a moved block");
   demand(id, home->second, worth(copy.key), moved_at_[id], "the deletion of " + to_text(copy));
 }

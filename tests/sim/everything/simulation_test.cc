@@ -90,6 +90,7 @@ TEST_SUITE("sim") {
     check_scenario(draw_scenario(135));  // repairs took the room that a new pack needs
     check_scenario(draw_scenario(125));  // a new pack fitted into the node, but into no directory
     check_scenario(draw_scenario(577));  // the simulation did not resume a stopped rebalance
+    check_scenario(draw_scenario(785));  // the watch took a surplus copy for a moved one
   }
 
   TEST_CASE("with everything on, a seed gives the same history each time") {
