@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "messages/rebuild.h"
+
 namespace dfs::storage {
 
 namespace {
@@ -14,6 +16,13 @@ BlockKey key_of(const BlockView& block) {
 
 bool is_down(const NodeView* node) {
   return node != nullptr && node->state == NodeState::down;
+}
+
+bool is_coded(const Membership& membership, GroupId number) {
+  const GroupView* const group = membership.group(number);
+  return group != nullptr && std::ranges::any_of(membership.map().pools, [&](const PoolView& pool) {
+           return pool.id == group->pool && pool.redundancy().is_coded();
+         });
 }
 
 CheckCopies check_of(GroupId group, const std::vector<BlockView>& blocks) {
@@ -136,7 +145,7 @@ Task<Result<DeletionProver::Proven>> DeletionProver::stray(GroupId home,
 // A move keeps the size of the blocks. So a block has the same length and checksum in every pool.
 Task<Result<DeletionProver::Proven>> DeletionProver::moved(Home home,
                                                            std::vector<BlockView> blocks) {
-  const std::vector<BlockView> whole = DFS_AWAIT(verifier_.whole_blocks(blocks));
+  const std::vector<BlockView> whole = DFS_AWAIT(whole_blocks(home, blocks));
   std::vector<bool> held(blocks.size(), true);
   std::vector<Epoch> epochs;
   for (uint32_t slot = 0; slot < home.slots; ++slot) {
@@ -159,6 +168,57 @@ Task<Result<DeletionProver::Proven>> DeletionProver::moved(Home home,
     proven.bytes += blocks[i].length;
   }
   co_return proven;
+}
+
+// Gives each shard the length and checksum of its whole block. If nobody can tell them, the shard
+// keeps its own, and no other pool has such a block.
+Task<std::vector<BlockView>> DeletionProver::whole_blocks(Home home,
+                                                          std::vector<BlockView> blocks) {
+  std::vector<BlockKey> keys(blocks.size());
+  std::ranges::transform(blocks, keys.begin(), key_of);
+  const auto own = DFS_AWAIT(verifier_.whole_blocks(std::move(keys)));
+  for (size_t i = 0; i < blocks.size(); ++i) {
+    std::optional<CopyCheck> whole = own[i];
+    if (!whole && blocks[i].bad && is_coded(membership_, blocks[i].group)) {
+      const auto told = DFS_AWAIT(block_at(home, blocks[i]));
+      if (told) whole = *told;
+    }
+    if (!whole) continue;
+    blocks[i].length = whole->length;
+    blocks[i].crc32c = whole->crc32c;
+  }
+  co_return blocks;
+}
+
+// The whole block of a shard, as one node of its home describes it.
+Task<Result<CopyCheck>> DeletionProver::block_at(Home home, BlockView shard) {
+  const BlockKey key{shard.object, shard.index, home.first};
+  const Error missing{Code::no_such_block, "block " + to_string(key) + " is not at its home"};
+  DFS_AWAIT_VALUE(const Witnesses witnesses, witnesses_of(home.first));
+  if (witnesses.members.empty()) {
+    const auto own = DFS_AWAIT(verifier_.whole_blocks({key}));
+    if (!own.front()) co_return missing;
+    co_return *own.front();
+  }
+  const Link link = witnesses.members.front().endpoint;
+  const std::string name = "storage/" + std::to_string(witnesses.members.front().node);
+  if (home.slots > 1) {
+    ReadHints request;
+    request.blocks.push_back({key.object, key.index, key.group});
+    DFS_AWAIT_VALUE(const Answer<ReadHints> told, calls_.call(link, name, request, CallOptions()));
+    if (told.message.hints.empty() || !told.message.hints.front().found) co_return missing;
+    const ShardHint& hint = told.message.hints.front().shard;
+    co_return CopyCheck{key.object, key.index, hint.block_length, hint.block_crc32c};
+  }
+  ListBlocks request{.object = key.object,
+                     .group = key.group,
+                     .after_object = key.object,
+                     .after_group = key.group,
+                     .limit = 1};
+  if (key.index > 0) request.after_index = key.index - 1;
+  DFS_AWAIT_VALUE(const Answer<ListBlocks> told, calls_.call(link, name, request, CallOptions()));
+  if (told.message.blocks.empty() || key_of(told.message.blocks.front()) != key) co_return missing;
+  co_return check_of(key.group, told.message.blocks).copies.front();
 }
 
 Task<Result<DeletionProver::Witnesses>> DeletionProver::witnesses_of(GroupId home) {

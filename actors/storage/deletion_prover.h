@@ -107,6 +107,8 @@ class DeletionProver {
     std::vector<uint32_t> copies;
     bool all_answered = true;
   };
+  Task<std::vector<BlockView>> whole_blocks(Home home, std::vector<BlockView> blocks);
+  Task<Result<CopyCheck>> block_at(Home home, BlockView shard);
   Task<Result<Witnesses>> witnesses_of(GroupId home);
   Task<Result<Witnesses>> complete_members(GroupId group);
   Result<Witnesses> fellow_members(GroupId group) const;

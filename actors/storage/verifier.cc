@@ -46,17 +46,17 @@ Task<bool> Verifier::vouch(const CheckCopies& check, size_t number, Instant unti
   co_return DFS_AWAIT(verify(key, (*row)->length, shard.crcs[shard.slot], until));
 }
 
-Task<std::vector<BlockView>> Verifier::whole_blocks(std::vector<BlockView> blocks) {
-  std::vector<BlockKey> keys;
-  keys.reserve(blocks.size());
-  for (const BlockView& block : blocks) keys.push_back({block.object, block.index, block.group});
-  const Volumes::Headers headers = DFS_AWAIT(headers_of(std::move(keys)));
-  for (size_t i = 0; i < blocks.size(); ++i) {
-    if (!headers[i] || !headers[i]->shard.code.is_set()) continue;
-    blocks[i].length = headers[i]->shard.block_length;
-    blocks[i].crc32c = headers[i]->shard.block_crc32c;
+Task<std::vector<std::optional<CopyCheck>>> Verifier::whole_blocks(std::vector<BlockKey> keys) {
+  const Volumes::Headers headers = DFS_AWAIT(headers_of(keys));
+  std::vector<std::optional<CopyCheck>> whole(keys.size());
+  for (size_t i = 0; i < keys.size(); ++i) {
+    if (!headers[i]) continue;
+    const ShardHint& shard = headers[i]->shard;
+    const bool is_shard = shard.code.is_set();
+    whole[i] = {keys[i].object, keys[i].index, is_shard ? shard.block_length : headers[i]->length,
+                is_shard ? shard.block_crc32c : headers[i]->crc32c};
   }
-  co_return blocks;
+  co_return whole;
 }
 
 Task<Volumes::Headers> Verifier::headers_of(std::vector<BlockKey> keys) {

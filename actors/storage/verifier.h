@@ -23,9 +23,9 @@ class Verifier {
   Task<bool> verify(BlockKey key, uint64_t length, uint32_t crc32c, Instant until);
   // verify() for one copy of a check. It may ask for the shard of a block.
   Task<bool> vouch(const CheckCopies& check, size_t number, Instant until);
-  // The same blocks of this node, but each shard has the length and checksum of its whole block. If
-  // its header cannot be read, it keeps its own. No other pool has such a block.
-  Task<std::vector<BlockView>> whole_blocks(std::vector<BlockView> blocks);
+  // The length and checksum of each of these blocks of this node. For a shard, they are those of
+  // its whole block. Nothing if the block is missing or its header cannot be read.
+  Task<std::vector<std::optional<CopyCheck>>> whole_blocks(std::vector<BlockKey> keys);
 
   size_t verifying() const { return verifying_; }
 

@@ -96,6 +96,31 @@ TEST_SUITE("storage") {
     CHECK(!nodes.is_kept());
   }
 
+  TEST_CASE("a moved shard without a header goes when its whole home agrees on the block") {
+    for (const uint32_t slots : {1u, 3u}) {
+      for (const bool agrees : {true, false}) {
+        CAPTURE(slots);
+        Moved nodes(slots);
+        nodes.put_shard(3, Nodes::kGroup, 1, nodes.block);
+        nodes.monitor->map.pools.front().code = {2, 1};
+        nodes.set_group({3});
+        nodes.node(3).disk().flip(storage::segment_path("/data", 1), 4096 + 17);
+        REQUIRE(nodes.is_kept());
+        REQUIRE(nodes.blocks(3, Nodes::kGroup).front().bad);
+        const std::string second = agrees ? nodes.block : noise(51, kSize);
+        if (slots == 1) {
+          REQUIRE(nodes.put(1, 2, nodes.block, 0, kHome));
+          REQUIRE(nodes.put(2, 2, second, 0, kHome));
+        } else {
+          nodes.put_shard(1, kHome, 0, nodes.block);
+          nodes.put_shard(2, kHome + 1, 1, second);
+          nodes.put_shard(3, kHome + 2, 2, nodes.block);
+        }
+        CHECK(nodes.is_kept() == !agrees);
+      }
+    }
+  }
+
   TEST_CASE("a word of the heads frees a moved block at once, or when its home has caught up") {
     Moved nodes(1, {});
     REQUIRE(nodes.put(3, 2, nodes.block));
