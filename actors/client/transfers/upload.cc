@@ -295,14 +295,15 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
 }
 
 // The size of a stream is not known yet, unless its end is in the first block.
-FileName Upload::name_for(const Block& first) const {
+FileName Upload::name_for(const Block& first) {
   if (moved_name_) return *moved_name_;
   const bool whole = first.length < placement_.block_bytes();
   FileHint hint;
   hint.size = seekable_ ? size_ : whole ? first.length : Source::kUnknownSize;
   hint.block_bytes = placement_.block_bytes();
   hint.mode = transfer_.options.mode;
-  hint.written_ms = transfer_.bench.bus.wall_ms();
+  if (written_ms_ == 0) written_ms_ = transfer_.bench.bus.wall_ms();
+  hint.written_ms = written_ms_;
   if (piece_) {
     hint.ino = piece_->ino;
     hint.file_offset = piece_->file_offset;

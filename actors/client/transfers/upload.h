@@ -93,7 +93,7 @@ class Upload {
   Task<void> store_for(std::shared_ptr<Lane> lane, std::shared_ptr<Block> block);
   Task<void> store_kept(std::shared_ptr<Block> block);
   Task<Result<void>> store(std::shared_ptr<Block> block);
-  FileName name_for(const Block& first) const;
+  FileName name_for(const Block& first);
   void learn_from(const Error& error, Block& block, GroupId group);
   Error given_up(const Block& block, const Error& last) const;
 
@@ -123,6 +123,7 @@ class Upload {
   std::shared_ptr<Source> source_;
   std::string path_;
   std::string hinted_path_ = path_;
+  int64_t written_ms_ = 0;  // each attempt gives the first block the same header
   std::optional<Piece> piece_;
   std::optional<FileName> moved_name_;
   Commit commit_;  // empty: the upload sends CommitFile

@@ -114,6 +114,9 @@ Task<Result<std::vector<Payload>>> ObjectSender::read_chunk(ObjectId id, FileRan
   DFS_AWAIT_VALUE(ObjectLabel found, label_of_object(&head_.calls, object));
   // A node wraps the key of a pack anew for each answer. The table has that key too.
   if (found.hint.file_offset == FileHint::kPack) found.hint.sealed_path = {};
+  // The header of a stream gets these with a move, and the chunk must stay the same.
+  found.hint.size = row->size;
+  found.hint.block_bytes = row->block_bytes;
   *label = encode(found);
   co_return bytes;
 }
