@@ -61,12 +61,12 @@ void SafetyWatch::packed(const ObjectRow& before, const ObjectRow& after) {
   const ObjectRow& pack = objects_.at(after.pack);
   if (before.pack == 0) {
     stage_.count("jobs: a small file is packed");
-    return demand(after.pack, pack, UINT32_MAX, {}, "the first packing");
+    return demand(after.pack, pack, UINT32_MAX, "the first packing");
   }
   const ObjectRow& former = objects_.at(before.pack);
   const bool stays = pool_of(before.pack, former) == pool_of(after.pack, pack);
   stage_.count(stays ? "jobs: a small file is rewritten" : "jobs: a small file moves");
-  demand(after.pack, pack, worth(before.pack, former), {},
+  demand(after.pack, pack, worth(before.pack, former),
          (stays ? "the rewriting of pack " : "a move out of pack ") + std::to_string(before.pack));
 }
 
@@ -79,7 +79,7 @@ void SafetyWatch::moved(ObjectId id, const ObjectRow& before, const ObjectRow& a
     stage_.count("jobs: an object is spread");
   }
   moved_at_[id] = stage_.world.now();
-  demand(id, after, worth(id, before), {}, "a move");
+  demand(id, after, worth(id, before), "a move");
   const std::vector<Process*> nodes = copies_.nodes_with(keys_of(id, after, 0).front());
   if (moved_to && !nodes.empty()) moved_to(*nodes.front());
 }
@@ -93,28 +93,35 @@ void SafetyWatch::deleting(const Copy& copy) {
       records.pool(copy.key.group) == pool_of(id, home->second)) {
     return;
   }
+  if (copy.key.index >= blocks_of(home->second)) return;
   // Without a surplus copy, the old place is still as safe as its pool demands.
   const uint32_t needed = records.redundancy(copy.key.group).group_members();
   if (copies_.nodes_with(copy.key).size() > needed) return;
   stage_.count("jobs: a node deletes a moved block");
-  demand(id, home->second, worth(copy.key), moved_at_[id], "the deletion of " + to_text(copy));
+  demand_of_block(keys_of(id, home->second, copy.key.index), worth(copy.key), moved_at_[id],
+                  "the deletion of " + to_text(copy));
+}
+
+void SafetyWatch::demand(ObjectId id, const ObjectRow& place, uint32_t had,
+                         const std::string& step) {
+  for (uint32_t index = 0; index < blocks_of(place); ++index) {
+    demand_of_block(keys_of(id, place, index), had, {}, step);
+  }
 }
 
 // A job cannot know of a copy that was lost after `since`.
-void SafetyWatch::demand(ObjectId id, const ObjectRow& place, uint32_t had, Duration since,
-                         const std::string& step) {
-  for (uint32_t index = 0; index < blocks_of(place) && stage_.findings.good(); ++index) {
-    const std::vector<BlockKey> keys = keys_of(id, place, index);
-    const Redundancy redundancy = copies_.records().redundancy(keys.front().group);
-    const uint32_t wanted = std::min(had, redundancy.copies_on(redundancy.nodes()));
-    const uint32_t has = worth(keys.front());
-    const auto is_hit = [&](const BlockKey& key) { return copies_.has_lost_copy(key, since); };
-    if (has >= wanted || std::ranges::any_of(keys, is_hit)) continue;
-    stage_.tell("watch", "object " + std::to_string(id) + " is less safe");
-    stage_.findings.fault(step + " leaves bytes in object " + std::to_string(id) +
-                          " with the safety of " + std::to_string(has) +
-                          " copies, where they had that of " + std::to_string(wanted));
-  }
+void SafetyWatch::demand_of_block(const std::vector<BlockKey>& keys, uint32_t had, Duration since,
+                                  const std::string& step) {
+  const Redundancy redundancy = copies_.records().redundancy(keys.front().group);
+  const uint32_t wanted = std::min(had, redundancy.copies_on(redundancy.nodes()));
+  const uint32_t has = worth(keys.front());
+  const auto is_hit = [&](const BlockKey& key) { return copies_.has_lost_copy(key, since); };
+  if (has >= wanted || std::ranges::any_of(keys, is_hit) || !stage_.findings.good()) return;
+  const std::string object = "object " + std::to_string(keys.front().object);
+  stage_.tell("watch", object + " is less safe");
+  stage_.findings.fault(step + " leaves bytes in " + object + " with the safety of " +
+                        std::to_string(has) + " copies, where they had that of " +
+                        std::to_string(wanted));
 }
 
 uint32_t SafetyWatch::worth(const BlockKey& key) const {

@@ -26,8 +26,9 @@ class SafetyWatch {
   void packed(const ObjectRow& before, const ObjectRow& after);
   void moved(ObjectId id, const ObjectRow& before, const ObjectRow& after);
   void deleting(const Copy& copy);
-  void demand(ObjectId id, const ObjectRow& place, uint32_t had, Duration since,
-              const std::string& step);
+  void demand(ObjectId id, const ObjectRow& place, uint32_t had, const std::string& step);
+  void demand_of_block(const std::vector<BlockKey>& keys, uint32_t had, Duration since,
+                       const std::string& step);
 
   // How many losses of nodes it takes to destroy the block, or any block of the object.
   uint32_t worth(const BlockKey& key) const;

@@ -91,6 +91,8 @@ TEST_SUITE("sim") {
     check_scenario(draw_scenario(125));  // a new pack fitted into the node, but into no directory
     check_scenario(draw_scenario(577));  // the simulation did not resume a stopped rebalance
     check_scenario(draw_scenario(785));  // the watch took a surplus copy for a moved one
+    check_scenario(draw_vault_scenario(1832));  // the watch judged a deletion by another block
+    check_scenario(draw_vault_scenario(1855));  // two attempts gave a block different headers
   }
 
   TEST_CASE("with everything on, a seed gives the same history each time") {
