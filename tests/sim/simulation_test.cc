@@ -21,6 +21,13 @@ void check_seed(uint64_t seed, Options (*draw)(uint64_t) = draw_options) {
   CHECK(report.findings.files_checked > 0);
 }
 
+void check_restore(uint64_t seed) {
+  CAPTURE(seed);
+  const Findings findings = simulate_loss_of_heads(draw_archive_options(seed), false).findings;
+  for (const std::string& fault : findings.faults) FAIL_CHECK(fault);
+  CHECK(findings.files_checked > 0);
+}
+
 }  // namespace
 
 TEST_SUITE("sim") {
@@ -95,9 +102,8 @@ TEST_SUITE("sim") {
     check_seed(875, [](uint64_t seed) { return with_code(draw_options(seed)); });
   }
 
-  TEST_CASE("a restore takes no dead node for alive because a broker repeats its heartbeat") {
-    const Findings findings = simulate_loss_of_heads(draw_archive_options(651), false).findings;
-    for (const std::string& fault : findings.faults) FAIL_CHECK(fault);
-    CHECK(findings.files_checked > 0);
+  TEST_CASE("seeds that found a fault of a restore find none any more") {
+    check_restore(651);   // a dead node counted as alive, because a broker repeated its heartbeat
+    check_restore(1390);  // the simulation looked for the cluster's id in an empty table
   }
 }

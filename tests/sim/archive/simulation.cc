@@ -105,6 +105,7 @@ class LossOfHeads {
     for (const auto& worker : workers_) worker->assign(options_.operations);
     const bool calm = !options_.faulty();
     work_for(seconds(3), calm);
+    note_numbers(first_head().table());  // a kill may leave this table empty
     nemesis_.begin();
     work_for(random_.between(seconds(1), seconds(25)), calm);
     if (archive_.archived() == 0 || random_.chance(0.4)) {
