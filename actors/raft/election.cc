@@ -72,7 +72,8 @@ void Raft::on(Time now, const RequestVote& message) {
     reply.granted = message.term > term() && up_to_date;
     if (reply.granted) reply.term = message.term;
     // Nobody leads, and who asks cannot: this member has more, and need not wait any longer.
-    if (!up_to_date && role_ == Role::follower) {
+    // A request of an old term also gets here while a leader has the lease.
+    if (!up_to_date && role_ == Role::follower && !follows_live_leader(now)) {
       election_at_ = std::min(election_at_, now + a_moment());
     }
     return send(reply);

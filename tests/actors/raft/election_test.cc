@@ -331,6 +331,21 @@ TEST_SUITE("raft") {
         "but not when it has heard a leader just now");
   }
 
+  TEST_CASE("no request of any term makes a follower stand while its leader has the lease") {
+    for (const uint64_t term : {1, 2, 3}) {
+      for (const bool pre : {true, false}) {
+        Voters group(3);
+        group.elect(1);
+        auto request = ask(3, 2, term, 0, 0);
+        request.pre = pre;
+        group.receive(request);
+        CAPTURE(term);
+        CHECK(group.core(2).wake_at() >=
+              group.core(2).leader_heard() + group.settings.election_min);
+      }
+    }
+  }
+
   TEST_CASE("a member that was not heard asks again before long, and nobody's term grows by it") {
     Voters group(3);
     group.wake(1);
