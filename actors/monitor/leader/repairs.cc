@@ -135,6 +135,9 @@ std::vector<PlacementNode> Repairs::candidates(const ClassView& disks) const {
 // Of a slot whose member is down.
 bool Repairs::can_wait(const GroupView& group) const {
   if (!world_.cluster.pool_of(group).code.is_set() || group.members.empty()) return false;
+  // A former member still has the shards, so nobody must compute them.
+  const auto has_all = [&](NodeId id) { return world_.cluster.is_up(id) && !group.lacks(id); };
+  if (std::ranges::any_of(group.leaving, has_all)) return false;
   const NodeView* const node = world_.cluster.node(group.members.front());
   const auto down = down_since_.find(group.members.front());
   return node != nullptr && node->standing == NodeStanding::out && down != down_since_.end() &&
