@@ -6,6 +6,7 @@
 #include "actors/accounts/accounts.h"
 #include "actors/lock/lock_desk.h"
 #include "actors/lock/lock_service.h"
+#include "actors/replica/event_rows.h"
 #include "actors/targets/target_desk.h"
 #include "broker/announcer.h"
 #include "messages/events.h"

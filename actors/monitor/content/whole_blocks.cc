@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/monitor/tree/tree.h"
+
 namespace dfs {
 
 namespace {

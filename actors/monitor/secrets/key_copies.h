@@ -1,6 +1,7 @@
 // Whether the operator has a copy of the keys of the heads.
 #pragma once
 
+#include "actors/monitor/rows/commands.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/cluster/servers.h"
 

@@ -1,6 +1,7 @@
 // What an administrator changes about the vault.
 #include <algorithm>
 
+#include "actors/monitor/tree/tree.h"
 #include "actors/monitor/vault/operations.h"
 #include "messages/cluster/jobs.h"
 
