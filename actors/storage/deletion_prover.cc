@@ -20,9 +20,7 @@ bool is_down(const NodeView* node) {
 
 bool is_coded(const Membership& membership, GroupId number) {
   const GroupView* const group = membership.group(number);
-  return group != nullptr && std::ranges::any_of(membership.map().pools, [&](const PoolView& pool) {
-           return pool.id == group->pool && pool.redundancy().is_coded();
-         });
+  return group != nullptr && membership.code_of(*group).is_set();
 }
 
 CheckCopies check_of(GroupId group, const std::vector<BlockView>& blocks) {
