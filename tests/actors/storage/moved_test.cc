@@ -121,6 +121,22 @@ TEST_SUITE("storage") {
     }
   }
 
+  TEST_CASE("a moved shard without a header goes when its own node has the first slot too") {
+    for (const bool agrees : {true, false}) {
+      Moved nodes(3);
+      nodes.set_group({3}, {}, kHome);
+      nodes.set_group({1}, {}, kHome + 2);
+      nodes.put_shard(3, Nodes::kGroup, 1, nodes.block);
+      nodes.node(3).disk().flip(storage::segment_path("/data", 1), 4096 + 17);
+      nodes.put_shard(2, kHome + 1, 1, nodes.block);
+      nodes.put_shard(1, kHome + 2, 2, nodes.block);
+      REQUIRE(nodes.is_kept());
+      REQUIRE(nodes.blocks(3, Nodes::kGroup).front().bad);
+      nodes.put_shard(3, kHome, 0, agrees ? nodes.block : noise(51, kSize));
+      CHECK(nodes.is_kept() == !agrees);
+    }
+  }
+
   TEST_CASE("a word of the heads frees a moved block at once, or when its home has caught up") {
     Moved nodes(1, {});
     REQUIRE(nodes.put(3, 2, nodes.block));

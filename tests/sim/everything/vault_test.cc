@@ -359,6 +359,24 @@ TEST_SUITE("sim") {
     CHECK(site.has("/new", noise_of(7)));
   }
 
+  TEST_CASE("the chunk of a stream has the same content after a move") {
+    VaultRig rig;
+    auto& [bucket, site] = rig;
+    site.use_pool({.name = "cold", .code = {2, 1}}, "/cold");
+    const auto stream = std::make_shared<MemorySource>(noise_of(1, kBlockBytesMin + 1), true);
+    site.must(site.stage.client().put(stream, "/s", {.block_bytes = kBlockBytesMin}));
+    rig.begin();
+    site.ask(MovePath{"/s", "cold"});
+    site.stage.world.run_for(15s);
+    REQUIRE(site.ask(ListMoves{}).orders.front().objects == 1);
+
+    site.drill.watch.reset();  // the test itself breaks the bucket
+    const auto lost = bucket.keys.extract(rig.key_of("/s"));
+    REQUIRE(site.check().missing == 1);
+    rig.point();
+    CHECK((bucket.keys.at(lost.key()) == lost.mapped()));
+  }
+
   TEST_CASE("a rehearsal only reads the vault, and a restore takes it from a cluster that runs") {
     VaultRig rig(0s);
     auto& [bucket, old] = rig;
