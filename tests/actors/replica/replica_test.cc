@@ -161,7 +161,7 @@ TEST_SUITE("replica") {
     CHECK(head.replies() == 3);
     CHECK(head.ask("8", 8) == "8 is number 7");
     CHECK(head.ask("7", 7) == "7 is number 10");  // forgotten, so it is new
-    head.bus.advance(1001ms);
+    head.bus.advance(std::chrono::milliseconds(1001));
     head.ask("later", 100);
     CHECK(head.replies() == 1);
     head.kill();
