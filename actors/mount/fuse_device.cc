@@ -202,7 +202,12 @@ void FuseDevice::serve(std::span<char> message) {
   refuse(header.unique, EIO);
 }
 
+// libfuse changes a request while it parses it: ftruncate(2) loses its handle. A successor needs
+// the original, so libfuse gets a copy. It only reads a write, which may be large.
 void FuseDevice::begin(std::span<char> message) {
+  if (reinterpret_cast<const fuse_in_header*>(message.data())->opcode != FUSE_WRITE) {
+    message = message_copy_.assign(message.data(), message.size());
+  }
   auto* const header = reinterpret_cast<fuse_in_header*>(message.data());
   if (header->opcode == FUSE_INTERRUPT) {
     return calls.interrupt(reinterpret_cast<const fuse_interrupt_in*>(header + 1)->unique);

@@ -87,6 +87,7 @@ class FuseDevice : public Kernel {
   const Keeping keeping_;
   KernelCalls kernel_calls_{system.common().session.notebook};
   const char* message_ = nullptr;
+  std::string message_copy_;
   bool takes_over_ = false;
   bool is_mute_ = false;
   std::vector<uint64_t> held_back_;  // until the end of the takeover

@@ -257,6 +257,32 @@ os.fsync(file)'"""),
     check_equal(cluster.get_bytes("/q/moved"), b"first\nsecond\n", "the queued changes")
 
 
+@test
+@mostly_waits
+def a_successor_repeats_ftruncate_with_the_rights_of_its_descriptor(t):
+    cluster = small_cluster(t, secure=True)
+    mount = Mount(cluster, token_for_others(cluster), "attributes-last=1h", "leases=off")
+    go = t.path("go")
+    run = mount.begin(f"""exec python3 -c '
+import os, time
+file = os.open("f", os.O_WRONLY | os.O_CREAT, 0o600)
+os.write(file, b"lo")
+print("ready", flush=True)
+while not os.path.exists("{go}"):
+    time.sleep(0.02)
+os.write(file, b"nger")  # the truncation waits for this commit
+os.setuid(1000)
+os.ftruncate(file, 4)'""")
+    wait_until(lambda: "ready" in run.out, "the program", SECONDS)
+    cluster.freeze("head-1")
+    write_bytes(go, b"")
+    wait_until(lambda: mount.listed()["status"]["waits"], "the call", 60)
+    end_worker(mount)
+    cluster.thaw("head-1")
+    run.finish()
+    check_equal(cluster.get_bytes("/f"), b"long", "the file")
+
+
 def die_before_the_answer(t, mount, call, has_applied, undo):
     """The heads apply the call while the worker stands still. Another machine then undoes it.
     Returns the result of the call. None: the thawed head was not ready for the request."""
