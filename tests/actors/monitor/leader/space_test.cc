@@ -4,6 +4,7 @@
 #include "actors/monitor/history/space_count.h"
 #include "actors/monitor/rows/tally_rows.h"
 #include "messages/encoding/crc32c.h"
+#include "messages/reclaim.h"
 #include "tests/actors/monitor/past_walk.h"
 #include "tests/actors/monitor/storages.h"
 

@@ -2,6 +2,8 @@
 #include "actors/monitor/recovery/holdings.h"
 #include "actors/monitor/rows/settled_rows.h"
 #include "messages/rebuild.h"
+#include "messages/snapshots.h"
+#include "messages/tasks.h"
 #include "tests/actors/monitor/machine.h"
 
 namespace dfs {
