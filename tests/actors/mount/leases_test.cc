@@ -2,6 +2,7 @@
 #include "actors/monitor/mounts/lease_changes.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "messages/reasons.h"
+#include "messages/snapshots.h"
 #include "tests/actors/mount/mounted_machine.h"
 
 namespace dfs {

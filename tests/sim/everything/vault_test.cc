@@ -364,7 +364,9 @@ TEST_SUITE("sim") {
     auto& [bucket, site] = rig;
     site.use_pool({.name = "cold", .code = {2, 1}}, "/cold");
     const auto stream = std::make_shared<MemorySource>(noise_of(1, kBlockBytesMin + 1), true);
-    site.must(site.stage.client().put(stream, "/s", {.block_bytes = kBlockBytesMin}));
+    TransferOptions options;
+    options.block_bytes = kBlockBytesMin;
+    site.must(site.stage.client().put(stream, "/s", options));
     rig.begin();
     site.ask(MovePath{"/s", "cold"});
     site.stage.world.run_for(15s);
