@@ -47,8 +47,10 @@ void KernelNames::unlist(Ino ino, const Inode& inode) {
 void KernelNames::note(Ino ino, Name& name) {
   if (notebook_ == nullptr || !notebook_->is_open()) return;
   const int64_t until = name.expires.time_since_epoch().count();
-  name.note =
-      notebook_->write(NameNote{name.directory, name.text, ino, until, inodes_.at(ino).is_file});
+  NameNote noted{name.directory, name.text, ino, until, inodes_.at(ino).is_file};
+  // A successor would not finish the expiry, so it must check a cached name for all threads.
+  if (bus_.now() >= name.expires) noted.spared = name.spared;
+  name.note = notebook_->write(noted);
 }
 
 void KernelNames::note_removed(const InodeInfo& info) {
@@ -70,7 +72,7 @@ std::vector<Ino> KernelNames::inherit() {
                            true,
                            {},
                            Instant(Duration(was.until)),
-                           {},
+                           std::move(was.spared),
                            std::move(noted.note)});
     if (was.file && is_suspect(inode.names.back())) files.push_back(was.ino);
   }
@@ -291,12 +293,17 @@ void KernelNames::contend(const CachedName& name) {
   contended_[key_of(name.directory, name.name)] = bus_.now() + kContended;
 }
 
-bool KernelNames::spare(uint32_t pid, const CachedName& wanted) {
+bool KernelNames::must_expire(const CachedName& wanted) {
+  const Name* const name = name_of(wanted);
+  return name != nullptr && bus_.now() < name->expires;
+}
+
+void KernelNames::spare(uint32_t pid, const CachedName& wanted) {
   Name* const name = name_of(wanted);
-  if (name == nullptr) return false;
+  if (name == nullptr) return;
   if (name->spared.size() == kSparedMax) name->spared.erase(name->spared.begin());
   add_once(name->spared, pid, kSparedMax);
-  return bus_.now() < name->expires;
+  if (name->present) note(wanted.ino, *name);
 }
 
 void KernelNames::expired(const CachedName& wanted, Instant asked) {

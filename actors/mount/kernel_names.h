@@ -67,8 +67,9 @@ class KernelNames {
   std::vector<CachedName> aliases_of(const CachedName& name) const;
 
   void contend(const CachedName& name);
-  // The name is no longer on the way of this thread. True if the kernel must still expire it.
-  bool spare(uint32_t pid, const CachedName& name);
+  bool must_expire(const CachedName& name);  // the kernel may still follow it
+  // The name is no longer on the way of this thread. The caller makes the kernel expire it.
+  void spare(uint32_t pid, const CachedName& name);
   void expired(const CachedName& name, Instant asked);
 
  private:

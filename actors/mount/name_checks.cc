@@ -84,12 +84,14 @@ Task<Result<std::vector<CachedName>>> NameChecks::refuse(uint32_t pid, Subjects 
   if (outdated.empty()) co_return way;
   for (const CachedName& name : outdated) {
     names_.contend(name);
-    if (!names_.spare(pid, name)) continue;
-    // From now on the heads do not check the name for this thread, so the kernel must lose it.
+    if (!names_.must_expire(name)) continue;
+    // The heads will no longer check the name for this thread, so the kernel must lose it.
     const auto holds = [&](const At& at) { return at.in == name.directory; };
     const bool locked = std::ranges::any_of(subjects.names, holds);
     DFS_AWAIT(common_.wait_at_most(locked ? Duration::zero() : kExpiryWait, expire(name)));
   }
+  // These notes belong to the answer. A successor that repeats the first try must check the names.
+  for (const CachedName& name : outdated) names_.spare(pid, name);
   if (trying_again_.size() == kTryingAgainMax) trying_again_.clear();
   trying_again_[pid] = common_.bus.now();
   co_return posix_error(ESTALE);
@@ -100,7 +102,8 @@ void NameChecks::looked_up(uint32_t pid, const CachedName& name) {
   if (refused == trying_again_.end()) return;
   if (common_.bus.now() - refused->second > KernelNames::kLateCalls) return call_ended(pid);
   for (const CachedName& alias : names_.aliases_of(name)) {
-    if (names_.spare(pid, alias)) common_.background.spawn(expire(alias));
+    names_.spare(pid, alias);
+    if (names_.must_expire(alias)) common_.background.spawn(expire(alias));
   }
 }
 

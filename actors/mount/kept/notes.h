@@ -258,7 +258,8 @@ struct NameNote {
   Ino ino = 0;
   int64_t until = 0;  // nanoseconds of BusClock, which all processes of a machine share
   bool file = true;
-  DFS_NOTE(name, in, name, ino, until, file)
+  std::vector<uint32_t> spared = {};  // threads that have had their ESTALE for it
+  DFS_NOTE(name, in, name, ino, until, file, spared)
 };
 // The kernel still has this inode, and the heads may not.
 struct RemovedNote {

@@ -38,7 +38,8 @@ TEST_CASE("kernel names: a name is on the way until a late call can no longer ha
 
 TEST_CASE("kernel names: a name that leads elsewhere stays on the way of other threads") {
   CachedTree tree;
-  CHECK(tree.names.spare(1, {kRootIno, "d", 2}));
+  tree.names.spare(1, {kRootIno, "d", 2});
+  CHECK(tree.names.must_expire({kRootIno, "d", 2}));
   tree.names.contend({kRootIno, "d", 2});
   CHECK(tree.names.add(kRootIno, "d", {4, FileType::directory}, kSecond) == Duration::zero());
   CHECK(tree.way(3, 1) == "f");

@@ -12,9 +12,11 @@ struct ExpiringKernel : sim::PageCache {
   using PageCache::PageCache;
   Task<void> expire_names(std::vector<CachedName> names) override {
     expired.insert(expired.end(), names.begin(), names.end());
-    co_return;
+    if (is_slow) DFS_AWAIT(finishes.wait());
   }
   std::vector<CachedName> expired;
+  bool is_slow = false;
+  Signal finishes;
 };
 
 TEST_CASE_FIXTURE(FakeCluster, "name checks: the kernel must lose a name that the mount forgets") {
@@ -28,6 +30,55 @@ TEST_CASE_FIXTURE(FakeCluster, "name checks: the kernel must lose a name that th
   CHECK_FALSE(names.is_cached(7));
   REQUIRE(kernel.expired.size() == 1);
   CHECK(kernel.expired.front().name == "target");
+}
+
+Task<void> refuse_way_to(Ino ino, NameChecks& checks, int& answer) {
+  const Subjects subjects{ino};
+  const Error refusal{Code::conflict, "outdated"};
+  const auto judged = DFS_AWAIT(checks.judge(1, subjects, checks.way_of(1, subjects), refusal));
+  answer = judged ? 0 : errno_of(judged.error());
+}
+
+TEST_CASE_FIXTURE(FakeCluster, "name checks: a successor refuses the first try, not the second") {
+  std::vector<char> memory((1 << 20) + 2 * Notebook::kSlabBytes);
+  Notebook notebook;
+  notebook.open(memory);
+  KernelNames names(bus, &notebook);
+  ExpiringKernel kernel(bus);
+  MountCommon common(client, kernel, {});
+  NameChecks checks(common, names);
+  const auto checked_by_successor = [&](uint32_t pid) {
+    notebook.commit();
+    std::vector<char> left = memory;
+    Notebook inherited;
+    inherited.open(left);
+    KernelNames successor(bus, &inherited);
+    successor.inherit();
+    return NameChecks(common, successor).way_of(pid, {3}).size();
+  };
+  names.add(kRootIno, "d", {2, FileType::directory}, std::chrono::hours(1));
+  names.add(2, "f", {3, FileType::file}, std::chrono::hours(1));
+  bus.advance(std::chrono::seconds(1));  // an expiry counts only for older names
+
+  int answer = -1;
+  kernel.is_slow = true;
+  common.background.spawn(refuse_way_to(3, checks, answer));
+  SUBCASE("the kernel expires the names") {
+    for (int name = 0; name < 2; ++name) {
+      bus.advance();
+      REQUIRE(answer == -1);
+      CHECK(checked_by_successor(1) == 2);
+      kernel.finishes.notify();
+    }
+    bus.advance();
+    CHECK(checked_by_successor(1) == 0);
+  }
+  SUBCASE("the kernel still has the names") {
+    bus.advance(std::chrono::seconds(1));
+    CHECK(checked_by_successor(1) == 2);
+  }
+  CHECK(answer == ESTALE);
+  CHECK(checked_by_successor(2) == 2);
 }
 
 }  // namespace
