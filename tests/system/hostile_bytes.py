@@ -6,6 +6,7 @@ import time
 
 from hostile_client import (COMMIT, LOG_IN, MAKE_DIR, NO_ANSWER, REMOVE, STAT, run_program, told)
 from support import MIB, check, check_equal, status_field, wait_until
+from wire import PATIENCE
 
 CUT = "cut"
 
@@ -19,7 +20,7 @@ def attack_shapes(fort, table):
             wire = fort.wire()
             sent = wire.header(kind, ticket=fort.ada, **header)
             wire.send(*[pack(sent) if frame is None else frame for frame in frames])
-            return told(wire.answer(sent[2], 1 if wanted != NO_ANSWER else 0.3))
+            return told(wire.answer(sent[2], 0.3 if wanted == NO_ANSWER else PATIENCE))
         table.row(name, wanted, counter, run)
 
     good = pack({"path": "/"})
@@ -76,7 +77,7 @@ def attack_with_replays(fort, table):
             for place, value in header.items():
                 sent[{"sender": 5, "ticket": 7}[place]] = value
             other.send(pack(sent), pack(frames[1]))
-            return told(other.answer(sent[2], 1))
+            return told(other.answer(sent[2]))
         return run
     # Done once: the answer is that of the first time, or none for another connection.
     table.row("captured removal, from another connection", ("ok", "denied", "unavailable"), None,
@@ -102,7 +103,7 @@ def attack_with_replays(fort, table):
 
     def replay_login():
         other.send(*map(pack, login))
-        answer = other.answer(login[0][2], 2)
+        answer = other.answer(login[0][2])
         if answer is None or answer[0] != 0:
             return told(answer)
         again = told(other.ask(STAT, {"path": "/"}, ticket=answer[1]["ticket"]))

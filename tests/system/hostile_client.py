@@ -14,6 +14,7 @@ import time
 
 from support import (MIB, Failed, Run, check, make_bytes, read_bytes, status_field, wait_until,
                      write_bytes)
+from wire import PATIENCE
 
 CODES = {0: "ok", 100: "malformed", 101: "too large", 102: "unsupported", 103: "invalid",
          200: "unavailable", 201: "busy", 300: "not found", 301: "exists", 304: "not empty",
@@ -26,7 +27,6 @@ WRITE, READ, LIST_BLOCKS = 400, 402, 406
 EVENTS, LOG_IN, CHANGE_PASSWORD, ADD_USER, REMOVE_USER = 501, 701, 706, 707, 710
 ADD_TOKEN, GET_TICKET_KEYS = 715, 719
 GOOD_PASSWORD = "correct horse battery"
-PATIENCE = 60.0  # seconds, for an answer that must come; one password takes long on a busy machine
 
 
 def five_free_ports():
@@ -89,8 +89,8 @@ class Wire:
 
     def header(self, kind, to="monitor", ticket=b"", sender=None, request=None, version=1):
         request = random.getrandbits(63) or 1 if request is None else request
-        return [version, kind, request, 0, 3000, self.name if sender is None else sender, to,
-                ticket]
+        sender = self.name if sender is None else sender
+        return [version, kind, request, 0, PATIENCE * 1000, sender, to, ticket]
 
     def send(self, *frames):
         """After a failed handshake, libzmq drops the connection and has no peer to send to."""
@@ -101,7 +101,7 @@ class Wire:
         header = self.header(kind, "", sender=sender)
         self.send(topic.encode(), self.msgpack.packb(header), self.msgpack.packb(body))
 
-    def answer(self, request, seconds=3.0):
+    def answer(self, request, seconds=PATIENCE):
         """(code, body, payload) of the answer to `request`; None when there is none."""
         until = time.monotonic() + seconds
         while self.socket.poll(max(0, int((until - time.monotonic()) * 1000))):

@@ -201,9 +201,9 @@ def attack_names(fort, table):
     def steal():
         request = thief.header(STAT, sender=victim.name, ticket=b"")
         thief.send(fort.msgpack.packb(request), fort.msgpack.packb({"path": "/"}))
-        answer = thief.answer(request[2], 5)
+        answer = thief.answer(request[2])
         # What the victim asks now is answered to the victim.
-        mine = victim.ask(STAT, {"path": "/"}, ticket=fort.bob, seconds=2)
+        mine = victim.ask(STAT, {"path": "/"}, ticket=fort.bob)
         return told(answer) if mine and mine[0] == 0 else "the victim hears nothing"
     table.row("client sends as another client", ("denied", "unavailable", "login needed (missing)"),
               None, steal)
@@ -218,7 +218,7 @@ def attack_names(fort, table):
         for _ in range(50):
             thief.send(fort.msgpack.packb(thief.header(108, to="broker", sender=victim.name,
                                                        request=0)), fort.msgpack.packb(slow))
-        heard = victim.answer(header[2], 2)
+        heard = victim.answer(header[2])
         return "heard nothing" if heard and heard[0] == 0 else "stole the answer"
     table.row("client listens under the address of another", "heard nothing", None, hear_the_other)
 

@@ -170,8 +170,7 @@ def attack_paths(fort, table):
     fort.ctl("ls", "/").finish()
     deep = "/" + "/".join(["d"] * 2000)
     table.row("2,000 directories deep", ("ok", "malformed", "not found", "bad name"), None,
-              lambda: told(wire.ask(MAKE_DIR, {"path": deep, "parents": True}, ticket=fort.ada,
-                                    seconds=10)))
+              lambda: told(wire.ask(MAKE_DIR, {"path": deep, "parents": True}, ticket=fort.ada)))
     fort.ctl("stat", "/good").finish()
 
 
@@ -221,7 +220,7 @@ def attack_passwords(fort, table):
     begun = time.monotonic()
     fort.must(STAT, {"path": "/"}, fort.bob)
     served = time.monotonic() - begun
-    answers = [told(flood.answer(header[2], 10)) for header in headers[-20:]]
+    answers = [told(flood.answer(header[2])) for header in headers[-20:]]
     table.row("300 log-ins at once", ("busy (throttled)", "busy"), None, lambda: answers[-1])
     table.expect(served < 2, f"a good user was answered after {served:.1f} s meanwhile")
     wait_until(lambda: told(fort.good.ask(LOG_IN, {"user": "ada", "password":

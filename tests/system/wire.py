@@ -6,6 +6,7 @@ import re
 from support import brokers_of, read_bytes
 
 OK, MALFORMED, TIMEOUT, NOT_FOUND, DENIED, LOGIN_NEEDED = 0, 100, 202, 300, 500, 501
+PATIENCE = 60  # seconds, for an answer that must come; a busy machine can delay any answer
 
 
 class Wire:
@@ -44,10 +45,11 @@ class Wire:
         """(code, body, payload) of the answer; TIMEOUT when there is none."""
         link, request = self.socket(endpoint or self.broker), random.getrandbits(63) or 1
         ticket = self.ticket if ticket is None else ticket
-        frames = [self.msgpack.packb([1, kind, request, 0, 3000, self.address, to, ticket]),
+        wait_ms = PATIENCE * 1000
+        frames = [self.msgpack.packb([1, kind, request, 0, wait_ms, self.address, to, ticket]),
                   self.msgpack.packb(body)] + ([payload] if payload is not None else [])
         link.send_multipart(frames)
-        while link.poll(3000):
+        while link.poll(wait_ms):
             answer = link.recv_multipart()
             header = self.msgpack.unpackb(answer[0])
             if header[2] != request:
