@@ -197,10 +197,13 @@ deep_simulations() {
   simulations deep-simulator "$bin/dfs_sim" 11..40
   [[ $sanitizers == yes ]] || return 0
   # With sanitizers a seed takes 25 times as long. So the seeds of tests/sim/ wait for --release.
-  simulations asan-simulator "$asan/dfs_sim" 1..1 --once
+  # One seed needs only one processor, so the unit tests run beside it.
+  simulations asan-simulator "$asan/dfs_sim" 1..1 --once &
+  local simulator=$!
   # These tests compute a lot, and the search for uses after return would add a quarter.
   ASAN_OPTIONS='' at_once=2 units asan-unit-simulated nice -n 19 "$asan/dfs_tests" \
     --source-file="$simulated"
+  wait "$simulator"
 }
 
 deep_layer() {
