@@ -82,6 +82,7 @@ class Calls {
   void spread_reads();
 
   // ask() refuses heads of a lower incarnation than this one, or than any that has answered.
+  uint64_t incarnation() const { return incarnation_; }
   void know_incarnation(uint64_t seen) { incarnation_ = std::max(incarnation_, seen); }
 
   // True when the envelope was the reply to a pending call, which has been resumed, or a word ahead

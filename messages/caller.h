@@ -51,6 +51,18 @@ struct LeaseHolder {
   DFS_FIELDS(mount, epoch)
 };
 
+// Where and when a mount has accepted a change. The change is *late* once that session has ended.
+// A late change fails as `conflict` with reason "late" if another client has changed its subject
+// after the log entry `heard`, or if the cluster was restored since.
+struct ChangeOrigin {
+  uint64_t writer = 0;   // the first session of the mount; 0: the change has no origin
+  uint64_t session = 0;  // 0: the mount itself calls the change late
+  LogIndex heard = 0;
+  uint64_t incarnation = 0;
+  static constexpr size_t kFieldsWrittenAlways = 0;
+  DFS_FIELDS(writer, session, heard, incarnation)
+};
+
 enum class Deed : uint8_t {
   use = 1,       // the caller has the rights `bits`: read 4, write 2, execute 1
   own = 2,       // the caller is the owner
@@ -86,10 +98,13 @@ struct Caller {
   bool claims_way = false;
   // The mount cannot tell the groups. A claim then holds if any groups would make it true.
   bool groups_unknown = false;
+  // Of a change, from feature level 12 on. With it, the session of `holder` must live. Else the
+  // request fails as `fenced` with reason "session".
+  ChangeOrigin origin = {};
   const char* invalid() const;
   static constexpr size_t kFieldsWrittenAlways = 8;
   DFS_FIELDS(named, uid, gid, groups, checked, permit, cached, holder, claims, claims_way,
-             groups_unknown)
+             groups_unknown, origin)
 };
 
 }  // namespace dfs

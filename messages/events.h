@@ -14,7 +14,7 @@
 // grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended, heads-outdated,
 // file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed,
 // head-keys-given, keys-exported, keys-saved, join-token-removed,
-// snapshot-schedule-set, snapshot-schedule-removed.
+// snapshot-schedule-set, snapshot-schedule-removed, mounts-fenced.
 // Of maintenance: node-maintenance-began, node-maintenance-ended, pool-retired.
 // Of the vault: vault-set, vault-removed, vault-pool-set, vault-taken-over, vault-restored.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,

@@ -24,11 +24,14 @@ inline constexpr uint32_t kDoorsLevel = 3;
 // 9: packs, and the joined changes of a gateway.
 inline constexpr uint32_t kCodesLevel = 10;
 
-// These programs: jobs that keep all copies, the ages of keys, restores that find what has moved,
+// Commit 908af0d7: jobs that keep all copies, the ages of keys, restores that find what has moved,
 // allowances of mounts, leases that stop the leader's own commands, people and principals by id,
 // tags and grants that end with their content, wrapped keys of packs, and stored settings.
 inline constexpr uint32_t kServersLevel = 11;
 
-inline constexpr uint32_t kFeatureLevel = kServersLevel;
+// These programs: inodes know their last writer, and the heads fence mounts.
+inline constexpr uint32_t kFencingLevel = 12;
+
+inline constexpr uint32_t kFeatureLevel = kFencingLevel;
 
 }  // namespace dfs

@@ -157,13 +157,16 @@ dfs_library(dfs_monitor
   mounts/inode_changes.cc
   mounts/inode_paths.cc
   mounts/inode_reads.cc
+  mounts/late_changes.cc
   mounts/lease_changes.cc
   mounts/list_leases.cc
   sharing/list_shared.cc
+  mounts/mount_fences.cc
   mounts/mount_sessions.cc
   mounts/nameless.cc
   mounts/past_reads.cc
   mounts/read_slices.cc
+  mounts/renamed_users.cc
   mounts/streams.cc
   moves/move_objects.cc
   moves/move_orders.cc

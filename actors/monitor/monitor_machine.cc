@@ -5,6 +5,7 @@
 #include "actors/accounts/machine/rows.h"
 #include "actors/monitor/joined_entry.h"
 #include "actors/monitor/monitor.h"
+#include "actors/monitor/mounts/renamed_users.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/tree/former_homes.h"
 #include "actors/monitor/tree/policy_principals.h"
@@ -65,11 +66,11 @@ Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
   lock_.set_voters(cluster_.voters());
   Batch changes;
   Outcome outcome = lock_.apply(command, lock_rows_, changes);
-  if (cluster_.level() >= kServersLevel) {
-    if (const Result<void> kept = keep_former_names(table_, changes, batch); !kept) {
-      return {Type::Error, encode(ErrorReply::of(kept.error())), kept.error()};
-    }
-  }
+  Result<void> kept;
+  if (cluster_.level() >= kServersLevel) kept = keep_former_names(table_, changes, batch);
+  if (kept && cluster_.level() >= kFencingLevel)
+    kept = follow_renamed_users(table_, changes, batch);
+  if (!kept) return {Type::Error, encode(ErrorReply::of(kept.error())), kept.error()};
   lock_rows_.add(changes, batch);
   return outcome;
 }

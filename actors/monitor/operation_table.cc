@@ -19,6 +19,7 @@
 #include "actors/monitor/history/schedules.h"
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/callers.h"
+#include "actors/monitor/mounts/mount_fences.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/moves/operations.h"
 #include "actors/monitor/packing/operations.h"
@@ -234,6 +235,8 @@ constexpr OperationRow kRows[] = {
     change<TakeLease, take_lease, 6>(Access::users),
     change<ReturnLeases, return_leases, 6>(Access::users, kLeavesDirectories),
     change<CommitChanges, commit_changes, 6>(Access::users),
+    change<FenceMounts, fence_mounts, kFencingLevel>(Access::admins),
+    change<BecomeSoleWriter, become_sole_writer, kFencingLevel>(Access::users),
 
     // The past in a mount.
     question<OpenPast, &TableQuestions::open_past>(Access::users, kSparesLeases),

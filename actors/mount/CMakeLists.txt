@@ -9,6 +9,7 @@ dfs_library(dfs_mount
   file_handle.cc
   file_locks.cc
   file_system.cc
+  forgetting.cc
   free_room.cc
   kernel_names.cc
   kernel_pages.cc

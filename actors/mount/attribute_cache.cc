@@ -31,4 +31,12 @@ KnownInode& AttributeCache::learn(const InodeInfo& info, AsOf as_of) {
   return *known;
 }
 
+std::vector<Ino> AttributeCache::all() const {
+  std::vector<Ino> inos;
+  for (const auto* half : {&young_, &old_}) {
+    for (const auto& [ino, known] : *half) inos.push_back(ino);
+  }
+  return inos;
+}
+
 }  // namespace dfs::mount

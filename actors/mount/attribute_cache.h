@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <unordered_map>
+#include <vector>
 
 #include "broker/bus.h"
 #include "messages/namespace.h"
@@ -42,6 +43,7 @@ class AttributeCache {
   // An answer that was overtaken changes nothing. Both results are good until the next call.
   KnownInode& learn(const InodeInfo& info, AsOf as_of);
   KnownInode* find(Ino ino);
+  std::vector<Ino> all() const;
   void keep_always(Ino ino) { kept_ = ino; }
 
  private:

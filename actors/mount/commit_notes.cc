@@ -20,12 +20,14 @@ void CommitQueue::note(Queued& change) {
 }
 
 void CommitQueue::note_failures(FileNote& noted) const {
+  noted.of_dirty_pages = of_dirty_pages;
   noted.failures = failures_;
   noted.failures_reported = failures_reported_;
   if (failures_ > 0) noted.failure = NotedError::of(failure_);
 }
 
 void CommitQueue::inherit(const FileNote& noted) {
+  of_dirty_pages = noted.of_dirty_pages;
   failures_ = noted.failures;
   failures_reported_ = noted.failures_reported;
   failure_ = noted.failure.error();
@@ -38,6 +40,7 @@ void CommitQueue::inherit(Inherited<CommitNote> commit, std::vector<Inherited<Wr
   DFS_ASSERT(
       detail::decode_fields(was.request.bytes, &change.request, detail::list_fields<CommitWrites>)
           .ok());
+  change.begun = common_.bus.now();
   change.cause = was.cause;
   change.note = std::move(commit.note);
   change.lock_losses = was.lock_losses;
@@ -49,6 +52,7 @@ void CommitQueue::inherit(Inherited<CommitNote> commit, std::vector<Inherited<Wr
     change.write_notes.push_back(std::move(write.note));
   }
   writer_ = change.request.as;
+  writer_.origin = {};
 }
 
 void CommitQueue::drop_applied() {

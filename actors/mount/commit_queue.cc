@@ -30,6 +30,9 @@ constexpr Duration kHeldBack = milliseconds(50);
 // The heads remember their answers for a limited time and number. So long they do for certain.
 constexpr Duration kSurelyRemembered = std::chrono::seconds(2);
 
+// After so long, writes whose programs are gone count as late, although the session lives.
+constexpr Duration kAbandonedAfter = std::chrono::seconds(10);
+
 bool is_of_program(Edit edit) {
   return edit == Edit::write || edit == Edit::append;
 }
@@ -58,6 +61,7 @@ void add_attributes(const InodeInfo& held, bool has_time, InodeInfo& info) {
 
 // None of these leaves a commit in doubt: send() ends only with the word of the heads.
 bool is_worth_another_upload(const Error& error) {
+  if (error.has_reason(reason::kShutOut)) return false;
   return is_retryable(error.code) || error.code == Code::too_few_nodes ||
          error.code == Code::expired || error.has_reason(reason::kPool);
 }
@@ -108,6 +112,7 @@ bool CommitQueue::may_hold_back(const Caller& as) const {
 void CommitQueue::hold_back(ChangeInode change, const InodeInfo& after) {
   if (!is_collecting()) {
     const Pointer carrier = push({{}, *creator, Edit::extend, {{0, 0}}});
+    carrier->request.as.origin = common_.session.origin();
     carrier->request.written_ms = file_.committed().modified_ms;
     carrier->collecting = true;
   }
@@ -120,7 +125,9 @@ void CommitQueue::hold_back(ChangeInode change, const InodeInfo& after) {
   if (has_timer) return;
   common_.bus.after(kHeldBack, [this, file = file_.weak_from_this(), held = std::weak_ptr(last)] {
     const Pointer waiting = held.lock();
-    if (!file.expired() && waiting && waiting->collecting) start_commit();
+    if (file.expired() || !waiting || !waiting->collecting) return;
+    ++common_.writes.timed_commits;
+    start_commit();
   });
 }
 
@@ -169,6 +176,10 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   const bool second_half = continues() && changes_.back()->unfinished_call > common_.bus.now();
   const uint64_t lock_losses = file_.lock_losses;
   const uint64_t failures = failures_;
+  // No call tells when a program has changed a page of a mapping.
+  const ChangeOrigin origin = !call.of_mapping             ? common_.session.origin()
+                              : of_dirty_pages.writer != 0 ? of_dirty_pages
+                                                           : common_.session.confirmed();
   // One file gets half of the memory at most, so a slow one holds up no other.
   while (!second_half &&
          (all.is_full() || memory_ >= all.bytes_max / 2 || changes_.size() > kQueuedMax)) {
@@ -201,7 +212,10 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   last_write_ = common_.bus.now();
 
   Queued& change = *changes_.back();
-  if (change.bytes.empty()) note(change);
+  ChangeOrigin& oldest = change.request.as.origin;
+  const bool is_older = oldest.writer == 0 || origin.heard < oldest.heard;
+  if (is_older) oldest = origin;
+  if (is_older || change.bytes.empty()) note(change);
   const WriteNote noted{change.cause, call.append ? change.bytes.bytes() : offset,
                         common_.bus.wall_ms()};
   if (change.note) change.write_notes.push_back(common_.session.notebook.write(noted, call.bytes));
@@ -250,11 +264,14 @@ Task<Result<CommitWritesReply>> CommitQueue::edit(CommitWrites request, Cause ca
   }
   const uint64_t lock_losses = file_.lock_losses;
   const uint64_t failures = failures_;
+  const ChangeOrigin origin =
+      common_.heads.once.origin_of(cause).value_or(common_.session.origin());
   while (changes_.size() > kQueuedMax) DFS_AWAIT(changed_.wait());
   if (file_.lock_losses != lock_losses) co_return posix_error(EIO);
   writer_ = request.as;
   last_write_ = common_.bus.now();
   const Pointer change = push(std::move(request));
+  change->request.as.origin = origin;
   change->failures = failures;
   change->cause = cause;
   const Calling calling(*change);
@@ -322,11 +339,7 @@ Task<void> CommitQueue::run(Pointer change, std::shared_ptr<MountedFile>) {
   if (!reply) DFS_AWAIT(sleep(common_.bus, Duration::zero()));
   DFS_AWAIT(await_turn(change));
   stall_ = {};
-  // No program is left to hear of the loss.
-  if (!reply && is_of_program(edit) && file_.writers == 0 && file_.committed().links > 0) {
-    common_.heads.losses.add_writes(reply.error());
-    DFS_AWAIT(common_.heads.rescuer.save_locally(copy_of(*change)));
-  }
+  if (!reply && edit != Edit::rewrite) DFS_AWAIT(rescue(change, reply.error()));
   remove_first();
   if (edit == Edit::rewrite) rewriting_.erase(chunk);
   if (edit == Edit::rewrite && reply.code() == Code::too_few_nodes) {
@@ -427,6 +440,7 @@ Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
     // The heads must have the file before they plan its upload.
     DFS_AWAIT_OK(common_.heads.queue.reach(common_.heads.queue.needed_for(file_.ino())));
     if (is_behind_loss(*change)) co_return failure_;
+    DFS_CO_CHECK(common_.session.standing());
     CommitWrites request = change->request;
     request.as = file_.with_permit(std::move(request.as));
     request.as.holder = common_.heads.leases.holder();
@@ -456,6 +470,9 @@ Task<Result<CommitWritesReply>> CommitQueue::send(Pointer change, CommitWrites r
   const bool rewrites_on = request.edit == Edit::rewrite && !fragmented_.empty();
   request.unfinished = (file_.writers > 0 && !change->finishes) || rewrites_on;
   request.amends = amends_;
+  if (file_.writers == 0 && common_.bus.now() - change->begun > kAbandonedAfter) {
+    request.as.origin.session = 0;
+  }
   const Instant asked = common_.bus.now();
   const uint64_t version = std::min(request.version, file_.committed().version);
   file_.begin_commit();
@@ -488,7 +505,10 @@ Task<Result<CommitWritesReply>> CommitQueue::send(Pointer change, CommitWrites r
     number = session.fresh_request();
   }
   if (!reply && change->lock_losses != file_.lock_losses) {
-    reply = Error{Code::fenced, "the mount lost its locks on the file, or its queued changes"};
+    reply = session.standing() ? Error{Code::fenced,
+                                       "the mount lost its locks on the file, or its queued "
+                                       "changes, or the cluster was restored"}
+                               : session.standing().error();
   }
   if (reply) amends_ = reply->info.version;
   change->retired = reply.ok();

@@ -62,6 +62,10 @@ class CommitQueue {
   void add_to(InodeInfo& info) const;
   RangeMap<Payload> written(const FileRange& range) const;
 
+  // The session has ended, and the kernel may still have dirty pages from it. Without a writer:
+  // there are none.
+  ChangeOrigin of_dirty_pages;
+
   // How often writes were lost that had been accepted, and why the last time.
   uint64_t failures() const { return failures_; }
   const Error& failure() const { return failure_; }
@@ -85,6 +89,7 @@ class CommitQueue {
     bool collecting = false;
     bool finishes = false;
     bool retired = false;  // the file has it
+    bool is_rescued = false;
     Instant begun;
     Instant unfinished_call;  // until then the rest of a write(2) may follow
     uint64_t lock_losses = 0;
@@ -119,7 +124,9 @@ class CommitQueue {
   Task<Result<CommitWritesReply>> upload(Pointer change);
   Task<Result<CommitWritesReply>> send(Pointer change, CommitWrites request);
   Task<void> await_turn(Pointer change);
-  LocalCopy copy_of(const Queued& change) const;
+  // These three are in lost_writes.cc.
+  Task<void> rescue(Pointer change, Error why);
+  LocalCopy copy_of_all() const;
   void report_loss(const Queued& change, const Error& error);
 
   MountCommon& common_;

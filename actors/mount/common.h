@@ -17,6 +17,7 @@ struct WriteMemory {
   const TreeCache& tree;  // it takes its memory from this share
   uint64_t bytes = 0;
   size_t uploads = 0;
+  uint64_t timed_commits = 0;  // they have left because their attributes could wait no longer
   Signal freed = {};
   std::function<void()> commit_all = {};
 };

@@ -43,10 +43,8 @@ uint32_t without_set_id(uint32_t mode) {
 FileSystem::FileSystem(Client& client, Kernel& kernel, MountSettings settings)
     : common_(client, kernel, std::move(settings)) {
   Heads& heads = common_.heads;
-  common_.session.on_end = [this] {
-    common_.heads.leases.session_ended();
-    locks_.session_ended();
-  };
+  common_.session.on_end = [this] { end_session(); };
+  common_.session.on_outdated = [this] { forget_everything(); };
   heads.memory.name_of = [this](Ino ino) { return kernel_names_.name_of_inode(ino); };
   heads.add_permit = [this](Ino ino, Caller& as) {
     if (const FilePointer file = find_file(ino)) as = file->with_permit(std::move(as));
@@ -79,19 +77,6 @@ Task<Result<void>> FileSystem::start() {
   renewals_.spawn(renew());
   (void)DFS_AWAIT(room({{opened.others != ForOthers::none}}, root()));
   co_return Result<void>();
-}
-
-// The kernel and the open handles may have seen what the heads never got.
-void FileSystem::note_loss(Ino ino, bool spoils) {
-  listings_.forget();
-  const FilePointer file = find_file(ino);
-  if (file && spoils) file->forget_queued_changes();
-  KnownInode* const known = common_.attributes.find(ino);
-  if (known == nullptr) return;
-  known->kept.version = 0;
-  known->as_of.asked = Instant();
-  known->info.links = std::max<uint64_t>(known->info.links, 1);
-  common_.kernel.drop_attributes(known->kept.node != 0 ? known->kept.node : ino);
 }
 
 Task<void> FileSystem::tick() {
@@ -166,6 +151,7 @@ Task<void> FileSystem::refresh(FilePointer file, bool unnamed) {
 }
 
 bool FileSystem::is_away() const {
+  if (!common_.session.standing()) return true;
   const Duration period = idleness_.delays_answer() ? kIdleRenewPeriod : kRenewPeriod;
   return common_.bus.now() - renewed_ > period + 2 * kShortWait;
 }
@@ -321,6 +307,7 @@ std::optional<InodeView> FileSystem::hold_back(const Who& who, ChangeInode reque
 Task<Result<InodeView>> FileSystem::change(Who who, ChangeInode request) {
   const Ino ino = request.at.in;
   if (common_.heads.once.was_applied(who.call)) co_return DFS_AWAIT(present_attributes(who, ino));
+  request.as.origin = common_.session.origin();
   DFS_AWAIT_OK(check_present_group(who, request));
   if (std::optional<InodeView> view = hold_back(who, request)) co_return std::move(*view);
   if (const FilePointer file = find_file(ino)) {

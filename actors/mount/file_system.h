@@ -3,7 +3,7 @@
 // The caller may destroy the flow of a call at any time. Accepted writes and releases of locks then
 // go on in the background. The session and attributes are in file_system.cc, names in
 // names.cc, the opening of files in opening.cc, barriers and the end in settling.cc, extended
-// attributes in xattrs.cc, and the start of a successor in takeover.cc.
+// attributes in xattrs.cc, losses in forgetting.cc, and the start of a successor in takeover.cc.
 #pragma once
 
 #include <map>
@@ -194,6 +194,9 @@ class FileSystem {
   Task<void> release_kept(MountId mount, Ino ino, Note note);
   Task<void> tick();
   void note_loss(Ino ino, bool spoils);
+  void end_session();
+  Task<void> collect_late_pages(FilePointer file);
+  void forget_everything();
   Task<void> renew();
   Task<Result<Duration>> renew_once();
   Task<void> refresh(FilePointer file, bool unnamed);

@@ -261,6 +261,8 @@ std::string FuseDevice::status() {
   if (const Result<void> state = common.heads.losses.state(); !state) {
     status.failure = state.error().text;
   }
+  if (!common.session.standing()) status.fenced = common.session.standing().error().text;
+  status.timed_commits = common.writes.timed_commits + common.heads.queue.timed_batches();
   status.rescued = common.heads.losses.rescued();
   for (const std::string& trouble : system.troubles()) {
     if (status.troubles.size() < kTroublesShown) status.troubles.push_back(trouble.substr(0, 1024));

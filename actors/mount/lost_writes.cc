@@ -1,5 +1,6 @@
 // What a CommitQueue does with writes that it cannot commit.
 #include "actors/mount/mounted_file.h"
+#include "messages/reasons.h"
 
 namespace dfs::mount {
 
@@ -41,16 +42,39 @@ void CommitQueue::report_loss(const Queued& change, const Error& error) {
       {{"ino", file_.ino()}, {"bytes", change.bytes.bytes()}, {"why", error.describe()}});
 }
 
-LocalCopy CommitQueue::copy_of(const Queued& change) const {
-  const bool is_first = changes_.front().get() == &change && file_.committed().size == 0;
-  return {last_path_of(common_, file_.ino()), change.request.as, change.bytes,
-          is_first && changes_.size() == 1 && failures_ == 0};
+// One copy gets all writes, at the places that the programs saw.
+LocalCopy CommitQueue::copy_of_all() const {
+  return {last_path_of(common_, file_.ino()), writer_, written({0, kFileBytesMax}),
+          file_.committed().size == 0 && failures_ == 0};
 }
 
-// One copy gets all writes, at the places that the programs saw.
+// The first change has failed. A program that hears of a full disk can write again. After a fence
+// it cannot, and neither can a program that has closed the file.
+Task<void> CommitQueue::rescue(Pointer change, Error why) {
+  const bool is_late = why.has_reason(reason::kLate);
+  if (is_late) file_.lose_handles();
+  const bool is_loss_of_mount = is_late || why.has_reason(reason::kShutOut) || file_.writers == 0;
+  if (!is_loss_of_mount && why.code != Code::fenced) co_return;
+  if (change->is_rescued || change->bytes.empty() || file_.committed().links == 0) co_return;
+  LocalCopy copy = copy_of_all();
+  if (is_behind_loss(*change)) {
+    copy.bytes = change->bytes;
+  } else {
+    start_commit();
+    for (const Pointer& each : changes_) each->is_rescued = true;
+  }
+  Heads& heads = common_.heads;
+  if (is_loss_of_mount) heads.losses.add_writes(why);
+  const std::optional<NameIn> name = heads.memory.name_of(file_.ino());
+  if (is_late && name) {
+    DFS_AWAIT(heads.rescuer.save_beside(name->directory, std::move(copy)));
+  } else {
+    DFS_AWAIT(heads.rescuer.save_locally(std::move(copy)));
+  }
+}
+
 Task<void> CommitQueue::rescue_all() {
-  LocalCopy copy{last_path_of(common_, file_.ino()), writer_, written({0, kFileBytesMax}),
-                 file_.committed().size == 0};
+  LocalCopy copy = copy_of_all();
   if (copy.bytes.empty() || file_.committed().links == 0) co_return;
   DFS_AWAIT(common_.heads.rescuer.save_locally(std::move(copy)));
 }

@@ -137,6 +137,7 @@ Task<Result<void>> FileSystem::commit_before_naming(Ino ino) {
 
 Task<Result<InodeView>> FileSystem::link(Who who, Ino ino, At at) {
   if (is_too_long(at)) co_return posix_error(ENAMETOOLONG);
+  who.as.origin = common_.session.origin();
   DFS_AWAIT_OK(commit_before_naming(ino));
   const Instant asked = common_.bus.now();
   const Result<InodesChanged> reply =
@@ -163,6 +164,7 @@ Task<Result<void>> FileSystem::move(Who who, MoveName request) {
   if (request.from.in == request.to.in && request.from.path == request.to.path) {
     co_return posix_error(ESTALE);
   }
+  request.as.origin = common_.session.origin();
   DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.from)));
   if (request.exchange) DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.to)));
   if (!request.exchange) DFS_AWAIT(note_victim(who, request.to));
@@ -181,6 +183,7 @@ Task<Result<void>> FileSystem::move(Who who, MoveName request) {
 
 Task<Result<void>> FileSystem::remove(Who who, At at, bool directory) {
   if (is_too_long(at)) co_return posix_error(ENAMETOOLONG);
+  who.as.origin = common_.session.origin();
   DFS_AWAIT(note_victim(who, at));
   const Instant asked = common_.bus.now();
   const Result<InodesChanged> reply =

@@ -21,6 +21,7 @@ HandlePointer FileSystem::handle_of(Node node, Caller as, OpenMode mode) {
   FilePointer& file = files_[ino];
   if (!file) file = std::make_shared<MountedFile>(common_, node, *common_.attributes.find(ino));
   as.checked = false;
+  as.origin = {};
   return std::make_unique<FileHandle>(common_, locks_, file, std::move(as), mode,
                                       [this](const FilePointer& its) { retire_if_unused(its); });
 }
@@ -135,6 +136,7 @@ Task<Result<CreatedFile>> FileSystem::open_taken(Who who, At at, OpenMode mode, 
 Task<Result<CreatedFile>> FileSystem::create(Who who, MakeInode request, OpenMode mode,
                                              IfTaken if_taken) {
   request.unfinished = mode.write;
+  request.as.origin = common_.session.origin();
   while (true) {
     request.mount = common_.session.id();
     const Instant asked = common_.bus.now();
@@ -144,6 +146,9 @@ Task<Result<CreatedFile>> FileSystem::create(Who who, MakeInode request, OpenMod
       continue;
     }
     if (reply.code() == Code::exists && if_taken != IfTaken::fail) {
+      // Another client has made the file while this call was cut off. Its content is later work.
+      const bool is_late = !common_.session.lives(request.as.origin.session);
+      if (is_late && if_taken == IfTaken::truncate) co_return posix_error(EIO);
       Result<CreatedFile> taken =
           DFS_AWAIT(open_taken(who, request.at, mode, if_taken == IfTaken::truncate));
       if (taken.code() == Code::not_found) continue;

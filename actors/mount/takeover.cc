@@ -155,13 +155,15 @@ Task<void> FileSystem::catch_up(std::function<void()> ready) {
   // From this renewal on, the mount returns all leases, with the locks that programs hold.
   while (true) {
     const Result<Duration> renewal = DFS_AWAIT(renew_once());
-    if (renewal) break;
+    if (renewal || !common_.session.standing()) break;
     DFS_AWAIT(sleep(common_.bus, kTakeoverPause));
   }
   helpers.clear();
   for (const auto& [ino, file] : files) {
     file->commits.start_inherited();
     file->pages.drop();
+    if (file->commits.of_dirty_pages.writer != 0)
+      common_.background.spawn(collect_late_pages(file));
   }
   locks_.start_inherited();
   timers_.spawn(tick());

@@ -109,6 +109,7 @@ Task<Result<void>> FileSystem::set_acl(Who who, ChangeXattr request) {
 Task<Result<void>> FileSystem::set_xattr(Who who, ChangeXattr request) {
   if (is_acl(request.xattr.name)) co_return DFS_AWAIT(set_acl(who, request));
   if (bad_xattr(request.xattr.name) != nullptr) co_return posix_error(EOPNOTSUPP);
+  request.as.origin = common_.session.origin();
   // The metadata of S3 ends with the next commit, so the earlier writes come first.
   const FilePointer file = find_file(request.ino);
   if (file && request.xattr.name.starts_with(kMetadataPrefix)) DFS_AWAIT(file->commit_all());

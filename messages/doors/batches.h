@@ -55,7 +55,8 @@ struct ChangesCommitted {
   static constexpr size_t kFieldsWrittenAlways = 5;
   DFS_MESSAGE(ChangesCommitted, stream, numbers, permits, time_ms, receipt, last, exhausted)
 };
-// Applies all changes in one log entry, or none. It needs neither a lease nor a living session:
+// Applies all changes in one log entry, or none. It needs no lease. Only changes with an origin
+// need the living session of `holder`.
 // `conflict` tells that a name or a version is not what a change expects. `expired`: the heads do
 // not know the stream, or have lost one of its batches. The cause `change` is the position of the
 // change that failed.

@@ -34,9 +34,11 @@ struct OpenMount {
   At root;
   std::string host = {};       // for people
   std::string directory = {};  // likewise: the mount point
+  // Of a mount whose session has ended. `expired` with reason "shut-out" if the mount is fenced.
+  ChangeOrigin former = {};
   using Reply = OpenMountReply;
   const char* invalid() const;
-  DFS_MESSAGE(OpenMount, root, host, directory)
+  DFS_MESSAGE(OpenMount, root, host, directory, former)
 };
 
 struct OpenVersion {

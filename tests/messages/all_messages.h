@@ -35,6 +35,7 @@
 #include "messages/doors/bucket_owners.h"
 #include "messages/doors/bucket_rules.h"
 #include "messages/doors/buckets.h"
+#include "messages/doors/fences.h"
 #include "messages/doors/found_packs.h"
 #include "messages/doors/joined.h"
 #include "messages/doors/key_events.h"

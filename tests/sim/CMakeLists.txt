@@ -91,6 +91,7 @@ dfs_library(dfs_everything_simulation
   everything/client_door.cc
   everything/disaster.cc
   everything/ending.cc
+  everything/exile.cc
   everything/ledger.cc
   everything/mount_door.cc
   everything/operator.cc

@@ -1,6 +1,7 @@
 #include "actors/monitor/mounts/callers.h"
 
 #include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/late_changes.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/rows/lease_guard.h"
 #include "messages/crypto/hashes.h"
@@ -128,6 +129,8 @@ Result<Requester> admit(Rows& rows, Requester who, const Caller& caller) {
 }
 
 Result<void> act_for(VersionedRows& rows, const Caller& caller) {
+  // A batch admits the origins of its changes itself.
+  if (!rows.has_steps()) DFS_CHECK(admit_origin(rows, caller.origin, caller.holder.mount));
   std::optional<Caller> former;  // as heads of that level read it
   if (!rows.knows_open_files()) {
     former = {caller.named, caller.uid, caller.gid, caller.groups};

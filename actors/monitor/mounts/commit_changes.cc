@@ -3,6 +3,7 @@
 #include "actors/monitor/content/applier.h"
 #include "actors/monitor/mounts/allowances.h"
 #include "actors/monitor/mounts/callers.h"
+#include "actors/monitor/mounts/late_changes.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/streams.h"
@@ -28,12 +29,13 @@ bool is_one_name(const At& at) {
 
 class BatchRun {
  public:
-  BatchRun(VersionedRows& rows, StreamRow& stream, ChangesCommitted& reply, bool is_late,
-           Applier& applier)
+  BatchRun(VersionedRows& rows, StreamRow& stream, ChangesCommitted& reply, MountId carrier,
+           bool is_late, Applier& applier)
       : rows_(rows),
         sender_(rows.requester()),
         stream_(stream),
         reply_(reply),
+        carrier_(carrier),
         is_late_(is_late),
         applier_(applier) {}
 
@@ -55,6 +57,7 @@ class BatchRun {
   Result<void> run(const QueuedChange& change) {
     DFS_VALUE(const M request, decode<M>(change.request.bytes));
     if (request.as.holder.mount != 0) return not_queued();  // the batch names it
+    DFS_CHECK(admit_origin(rows_, request.as.origin, carrier_));
     return run(request, change);
   }
 
@@ -168,6 +171,7 @@ class BatchRun {
   const Requester sender_;
   StreamRow& stream_;
   ChangesCommitted& reply_;
+  const MountId carrier_;
   const bool is_late_;  // the heads have broken the leases of the sender, or ended its session
   Applier& applier_;
   size_t events_counted_ = 0;
@@ -191,8 +195,8 @@ Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, Stream
   DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(stream.mount)));
   const bool has_pack = !request.packs.empty() && rows.level() >= kPacksLevel;
   Applier applier(rows, has_pack ? &request.packs.front() : nullptr);
-  BatchRun batch(rows, stream, reply, !session || rows.time_ms() < session->barred_until_ms,
-                 applier);
+  BatchRun batch(rows, stream, reply, request.holder.mount,
+                 !session || rows.time_ms() < session->barred_until_ms, applier);
   const auto apply = [&](size_t i) {
     const bool is_cut_off = batch.is_part(request.changes[i]) && !is_continued(request.changes, i);
     Result<void> applied = is_cut_off ? not_queued() : batch.apply(request.changes[i]);

@@ -10,6 +10,7 @@
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/late_changes.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/nameless.h"
 #include "actors/monitor/mounts/operations.h"
@@ -286,6 +287,7 @@ class ContentEdit {
     DFS_VALUE(const bool amends, may_amend());
     if (amends) {
       reasons_.drop(old_.slices);
+      if (request_.edit != Edit::rewrite) rows_.note_writer(inode_);
     } else {
       rows_.erase<InodeRow>(key);
       rows_.let_former_hold(key);
@@ -385,6 +387,7 @@ Result<InodeInfo> change_attributes(VersionedRows& rows, const CommitWrites& req
     inode.since = committed.since;
     inode.since_ms = committed.since_ms;
     inode.written_ms = committed.written_ms;
+    rows.note_writer(inode);
     rows.keep_version(key);
     rows.amend(key, inode);
   }
@@ -420,6 +423,7 @@ Result<CommitWritesReply> commit_writes_of_batch(VersionedRows& rows, const Comm
   }
   DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Located file, locate_content(rows, request.file, rows.requester(), kMayWrite));
+  DFS_CHECK(check_no_later_work(rows, file.inode, file.path));
   DFS_VALUE(const uint64_t fence, pass_locks(rows, request.under, {{file.path}}, 0));
   DFS_VALUE(CommitWritesReply reply, ContentEdit(rows, request, file, batch).run(fence));
   if (request.then.empty() || rows.level() < kLeasesLevel) return reply;

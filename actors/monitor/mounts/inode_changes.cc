@@ -4,6 +4,7 @@
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/late_changes.h"
 #include "actors/monitor/mounts/lease_changes.h"
 #include "actors/monitor/mounts/nameless.h"
 #include "actors/monitor/mounts/operations.h"
@@ -40,6 +41,7 @@ Result<Named> free_name(VersionedRows& rows, const At& at, FileType type) {
   if (name.place.entry) {
     return error_at(Code::exists, "something with that name exists already", name.path);
   }
+  DFS_CHECK(check_no_later_work(rows, name.place, name.path));
   DFS_CHECK(check_may_add(rows, name.place.parent, rows.requester(), name.path, type));
   return name;
 }
@@ -67,6 +69,7 @@ InodeRow empty_inode(const VersionedRows& rows, const MakeInode& request) {
   if (rows.has_steps()) inode.changed_ms = rows.stamp_ms();
   inode.since_ms = rows.time_ms();
   inode.since = rows.index();
+  rows.note_writer(inode);
   return inode;
 }
 
@@ -242,6 +245,7 @@ Result<InodesChanged> remove_name(VersionedRows& rows, const RemoveName& request
     return request.directory ? error_at(Code::not_directory, "not a directory", name.path)
                              : error_at(Code::is_directory, "a directory", name.path);
   }
+  DFS_CHECK(check_no_later_work(rows, name.place, name.path));
   DFS_CHECK(remove(rows, Remove{name.path}));
   return changed(rows, {name.place.entry->ino, name.place.parent});
 }
@@ -250,6 +254,8 @@ Result<InodesChanged> move_name(VersionedRows& rows, const MoveName& request) {
   DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Named from, taken_name(rows, request.from));
   DFS_VALUE(const Named to, name_at(rows, request.to));
+  DFS_CHECK(check_no_later_work(rows, from.place, from.path));
+  DFS_CHECK(check_no_later_work(rows, to.place, to.path));
   if (request.exchange) {
     DFS_CHECK(exchange_names(rows, from.path, to.path));
   } else {
@@ -278,6 +284,10 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
   DFS_VALUE(Located found, locate_to_change(rows, request.at));
   DFS_CHECK(check_not_overtaken(rows, request, found));
   InodeRow& inode = found.inode;
+  // Each new name changes a directory. What the mount has seen tells more.
+  if (inode.type != FileType::directory || request.seen.empty()) {
+    DFS_CHECK(check_no_later_work(rows, inode, found.path));
+  }
   SetAttributes change = by_path(request, found.path);
   const bool may_touch = owns(who, inode) || may(who, inode, kMayWrite);
   if (request.set_accessed) {
@@ -302,6 +312,7 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
 Result<InodesChanged> change_xattr(VersionedRows& rows, const ChangeXattr& request) {
   DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Located found, locate_to_change(rows, At{request.ino}));
+  DFS_CHECK(check_no_later_work(rows, found.inode, found.path));
   DFS_CHECK(check_may_set_acl(rows, found.inode, request.xattr.name, found.path));
   DFS_CHECK(apply_xattr(rows, found, found.path, request.xattr, request.action));
   return changed(rows, {found.ino});

@@ -3,6 +3,7 @@
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/lease_changes.h"
+#include "actors/monitor/mounts/mount_fences.h"
 #include "actors/monitor/mounts/nameless.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/streams.h"
@@ -38,15 +39,6 @@ Result<void> count_mounts(VersionedRows& rows, int64_t more) {
                                     " mounts already; dfsctl mount list --all shows them"};
 }
 
-// Its locks count for nothing from now on. ClearMounts removes them later.
-Result<void> end_session(VersionedRows& rows, MountId mount, const MountRow& row, const char* why) {
-  rows.erase<MountRow>(mount_key(mount));
-  if (row.held_files > 0) rows.put(keys::with_u64(keys::kEndedMount, mount), MarkRow());
-  if (rows.level() >= kLeasesLevel) DFS_CHECK(end_leases(rows, mount));
-  rows.note("mount-ended", {{"mount", std::to_string(mount)}, {"host", row.host}, {"reason", why}});
-  return count_mounts(rows, -1);
-}
-
 Result<void> release_held(VersionedRows& rows, MountId mount, Ino ino) {
   DFS_CHECK(drop_file_locks(rows, mount, ino));
   DFS_CHECK(release_nameless(rows, mount, ino));
@@ -54,6 +46,14 @@ Result<void> release_held(VersionedRows& rows, MountId mount, Ino ino) {
 }
 
 }  // namespace
+
+Result<void> end_session(VersionedRows& rows, MountId mount, const MountRow& row, const char* why) {
+  rows.erase<MountRow>(mount_key(mount));
+  if (row.held_files > 0) rows.put(keys::with_u64(keys::kEndedMount, mount), MarkRow());
+  if (rows.level() >= kLeasesLevel) DFS_CHECK(end_leases(rows, mount));
+  rows.note("mount-ended", {{"mount", std::to_string(mount)}, {"host", row.host}, {"reason", why}});
+  return count_mounts(rows, -1);
+}
 
 Result<bool> reaches_as_far(Rows& rows, const Requester& who, const std::string& below,
                             const std::string& mounted) {
@@ -105,6 +105,7 @@ Result<MountRoot> find_mount_root(Rows& rows, const At& at, const Requester& who
 
 Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request) {
   const Requester& who = rows.requester();
+  DFS_CHECK(check_not_fenced(rows, request));
   DFS_VALUE(MountRoot root, find_mount_root(rows, request.root, who));
   OpenMountReply& reply = root.reply;
   reply.receipt = rows.receipt();
@@ -117,6 +118,7 @@ Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request)
   if (rows.knows_open_files()) {
     DFS_VALUE(row.permit_key, make_permit_key(rows, reply.mount));
   }
+  if (rows.level() >= kFencingLevel) row.first = request.former.writer;
   rows.put(mount_key(reply.mount), std::move(row));
   rows.note("mount-opened",
             {{"mount", std::to_string(reply.mount)}, {"host", request.host}, {"root", root.path}});
@@ -126,7 +128,10 @@ Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request)
 Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request) {
   const Result<MountRow> session = session_of(rows, request.mount, rows.requester());
   if (!session && session.code() != Code::fenced) return session.error();
-  if (session) DFS_CHECK(end_session(rows, request.mount, *session, "unmounted"));
+  if (session) {
+    DFS_CHECK(end_sole_writer(rows, request.mount, *session));
+    DFS_CHECK(end_session(rows, request.mount, *session, "unmounted"));
+  }
   if (rows.level() >= kLeasesLevel) DFS_CHECK(end_stream(rows, request.stream));
   return MountChanged{rows.receipt()};
 }
@@ -183,8 +188,7 @@ Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Reque
     if ((!who.admin && row->user != who.user) || !is_within(row->path, who.below)) return true;
     list.more = list.mounts.size() == kMountsPage;
     if (list.more) return false;
-    list.mounts.push_back({read_u64(key, 1), row->user, row->host, row->path, row->directory,
-                           row->opened_ms, row->held_files});
+    list.mounts.push_back(row->view(read_u64(key, 1)));
     return true;
   }));
   DFS_CHECK(read);

@@ -21,7 +21,14 @@ struct MountRow {
   uint64_t held_files = 0;
   Blob permit_key = {};         // a secret of the heads (callers.h)
   int64_t barred_until_ms = 0;  // it gets no lease before that, because one was broken
-  DFS_FIELDS(user, below, host, path, directory, opened_ms, held_files, permit_key, barred_until_ms)
+  MountId first = 0;            // the first session of this mount; 0: this one
+  DFS_FIELDS(user, below, host, path, directory, opened_ms, held_files, permit_key, barred_until_ms,
+             first)
+
+  MountId writer(MountId own) const { return first != 0 ? first : own; }
+  MountView view(MountId own) const {
+    return {own, user, host, path, directory, opened_ms, held_files};
+  }
 };
 inline std::string mount_key(MountId mount) {
   return keys::with_u64(keys::kMount, mount);
@@ -29,6 +36,9 @@ inline std::string mount_key(MountId mount) {
 
 // `fenced` if it has ended, `denied` if it is another user's.
 Result<MountRow> session_of(Rows& rows, MountId mount, const Requester& who);
+
+// Its locks count for nothing from now on. ClearMounts removes them later.
+Result<void> end_session(VersionedRows& rows, MountId mount, const MountRow& row, const char* why);
 
 // Notes whether the end of the session must release something of this file.
 Result<void> set_held(VersionedRows& rows, MountId mount, Ino ino, bool held);

@@ -110,6 +110,7 @@ Result<void> give_first_name(VersionedRows& rows, Located file, const Place& pla
   inode.links = 1;
   inode.parent = place.parent;
   inode.name = place.name;
+  rows.note_writer(inode);
   inode.since = rows.index();
   inode.since_ms = inode.changed_ms = rows.time_ms();
   inode.unfinished = false;

@@ -3,6 +3,7 @@
 // retyped or reused, and their defaults never change, because a field at its default is left out.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -80,11 +81,17 @@ struct InodeRow {
   bool by_put = false;      // a put made the directory; it has this or `stays` from level 7 on
   Blob key_check;           // of content with a customer's key (customer_key.h)
   int64_t written_ms = 0;   // when the file got its content; 0: with the last change of this row
+  // These three tell a late change of a mount what it would replace (mounts/late_changes.h).
+  uint64_t writer = 0;   // of the last change, as in ChangeOrigin; 0: no mount
+  LogIndex amended = 0;  // the last change, if it has made no new version
+  LogIndex foreign = 0;  // the last change by any other client than `writer`
   DFS_FIELDS(type, mode, uid, gid, size, links, entries, parent, created_ms, modified_ms, version,
              fence, crc32c, block_bytes, content, slices, since, since_ms, pool, acl, default_acl,
              encrypted, crc32c_unknown, retention_ms, content_forgotten, mode_known, times_ns, name,
              accessed_ns, changed_ms, device, sliced, unfinished, appends, etag, replaced, stays,
-             by_put, key_check, written_ms)
+             by_put, key_check, written_ms, writer, amended, foreign)
+
+  LogIndex last_change() const { return std::max(since, amended); }
 
   // The modification time as POSIX has it; those that no 64 bits can hold become the nearest.
   int64_t modified_ns() const;

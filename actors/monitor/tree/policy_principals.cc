@@ -123,12 +123,6 @@ Result<void> bind_policy(PrincipalFinder& finder, int64_t now_ms, Unclear unclea
   return {};
 }
 
-struct RenamedUser {
-  uint32_t uid = 0;
-  std::string former_name;
-  int64_t taken_over_ms = 0;  // when the user got that name from a removed one; 0: it was new
-};
-
 Result<int64_t> taken_over_ms(Rows& rows, uint32_t uid, const std::string& name) {
   bool had_another = false;
   const std::string prefix = kLockRows + std::string(1, lock::keys::kUid);
@@ -142,6 +136,8 @@ Result<int64_t> taken_over_ms(Rows& rows, uint32_t uid, const std::string& name)
   return user && user->uid == uid ? user->created_ms : int64_t{INT64_MAX};
 }
 
+}  // namespace
+
 Result<std::vector<RenamedUser>> renames_in(Rows& rows, const Batch& of_lock) {
   std::vector<RenamedUser> renames;
   for (const auto& [key, value] : of_lock.changes()) {
@@ -149,13 +145,12 @@ Result<std::vector<RenamedUser>> renames_in(Rows& rows, const Batch& of_lock) {
     DFS_VALUE(const auto before, rows.get<lock::UidRow>(kLockRows + key));
     DFS_VALUE(const lock::UidRow now, decode<lock::UidRow>(*value));
     if (!before || before->user == now.user) continue;
-    RenamedUser& renamed = renames.emplace_back(RenamedUser{read_u32(key, 1), before->user});
+    RenamedUser& renamed =
+        renames.emplace_back(RenamedUser{read_u32(key, 1), before->user, now.user});
     DFS_VALUE(renamed.taken_over_ms, taken_over_ms(rows, renamed.uid, renamed.former_name));
   }
   return renames;
 }
-
-}  // namespace
 
 Result<void> keep_former_names(Table& table, const Batch& of_lock, Batch& batch) {
   Rows rows(table);

@@ -13,8 +13,16 @@ Result<void> bind_new_policy(VersionedRows& rows, BucketDocuments& documents);
 // For the entry that raises the level. No name can change before that entry, so it binds all
 // policies at once. A name that means nobody stays so.
 Result<void> bind_stored_policies(VersionedRows& rows);
-// `of_lock`: what a command changes in the rows of the lock actor. If it renames a user, each
-// policy with ${aws:username} keeps the former name for that user. `batch` gets those rows.
+
+struct RenamedUser {
+  uint32_t uid = 0;
+  std::string former_name;
+  std::string name;
+  int64_t taken_over_ms = 0;  // when the user got the former name from a removed one; 0: it was new
+};
+// `of_lock`: what a command changes in the rows of the lock actor.
+Result<std::vector<RenamedUser>> renames_in(Rows& rows, const Batch& of_lock);
+// Each policy with ${aws:username} keeps the former name of such a user. `batch` gets those rows.
 Result<void> keep_former_names(Table& table, const Batch& of_lock, Batch& batch);
 
 }  // namespace dfs

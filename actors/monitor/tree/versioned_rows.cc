@@ -49,8 +49,21 @@ void VersionedRows::date_version(InodeRow& inode) const {
   if (level_ >= kServersLevel && inode.type == FileType::file) {
     inode.written_ms = inode.content_ms() < time_ms() ? inode.content_ms() : 0;
   }
+  note_writer(inode);
+  inode.amended = 0;
   inode.since = index();
   inode.since_ms = time_ms();
+}
+
+void VersionedRows::note_writer(InodeRow& inode) const {
+  if (level_ < kFencingLevel) return;
+  if (origin_.writer == 0) {
+    inode.foreign = 0;
+  } else if (inode.writer != origin_.writer && inode.last_change() < index()) {
+    inode.foreign = inode.last_change();
+  }
+  inode.writer = origin_.writer;
+  inode.amended = inode.since == index() ? 0 : index();
 }
 
 void VersionedRows::begin_step(int64_t stamp_ms, Ino new_ino) {
@@ -115,6 +128,7 @@ Result<void> VersionedRows::set_parents(const Placed& placed) {
       put(keys::inode(ino), std::move(*inode));
     } else if (named) {
       if (inode->since != index() || has_steps()) inode->changed_ms = stamp_ms();
+      note_writer(*inode);
       amend(keys::inode(ino), *inode);
     }
   }

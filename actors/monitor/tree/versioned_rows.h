@@ -75,6 +75,8 @@ class VersionedRows : public PendingRows {
   void date_content(InodeRow& file) const;
   // This command makes a new version of the row. The time of its content stays.
   void date_version(InodeRow& inode) const;
+  // A client changes the inode with this command. Call it before amend().
+  void note_writer(InodeRow& inode) const;
 
   // Changes or erases the present version of an inode. History gets nothing.
   void amend(const std::string& key, const InodeRow& row) { PendingRows::put(key, row); }
@@ -118,6 +120,12 @@ class VersionedRows : public PendingRows {
   // On whose behalf the command is: its rights decide whether it may.
   const Requester& requester() const { return requester_; }
   void act_as(Requester who) { requester_ = std::move(who); }  // from now on
+  // The mount whose change the command applies from now on.
+  void act_from(const ChangeOrigin& origin, bool is_late) {
+    origin_ = origin;
+    is_late_ = is_late;
+  }
+  const ChangeOrigin* late_origin() const { return is_late_ ? &origin_ : nullptr; }
   // For the rest of a command that has checked the rights by its own rules.
   void act_with_all_rights();
   // So many bytes lie in this directory, which the command removes. Quotas count them until they
@@ -180,6 +188,8 @@ class VersionedRows : public PendingRows {
   }
 
   Requester requester_;
+  ChangeOrigin origin_;
+  bool is_late_ = false;
   std::vector<uint32_t> involved_;
   QuotaCredit credit_;
   const lock::LockMachine* const lock_;

@@ -180,6 +180,7 @@ void ChangeQueue::send_if_due() {
 Task<void> ChangeQueue::send() {
   sending_ = true;
   while (is_due()) {
+    if (bus_.now() - queued_.front().since >= kBatchDelay) ++timed_batches_;
     DFS_AWAIT(send_batch());
     changed_.notify();
   }

@@ -46,6 +46,7 @@ class ChangeQueue {
 
   bool empty() const { return queued_.empty(); }
   size_t size() const { return queued_.size(); }
+  uint64_t timed_batches() const { return timed_batches_; }  // they have left because of their age
   Number last() const { return last_; }
   bool touches(Ino ino) const { return touched_.contains(ino); }
   // Whether a queued change has given the inode its times.
@@ -135,6 +136,7 @@ class ChangeQueue {
   bool sending_ = false;
   StreamId stream_ = 0;
   uint64_t batches_ = 0;
+  uint64_t timed_batches_ = 0;
   std::vector<InodeRange> numbers_;
   Ino last_made_ = 0;
   Instant opens_after_;

@@ -7,6 +7,7 @@
 #include "actors/mount/heads/change_queue.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/encoding/sparse.h"
+#include "messages/reasons.h"
 
 namespace dfs::mount {
 
@@ -142,9 +143,15 @@ Task<void> ChangeQueue::stall(Error why) {
 
 // Only the word of the heads on the batch itself ends this. A new ticket may come at any time.
 Task<Result<ChangesCommitted>> ChangeQueue::commit(CommitChanges request) {
-  for (const uint64_t number = session_.fresh_request();;) {
+  for (uint64_t number = session_.fresh_request();;) {
     request.holder = holder();
     Result<ChangesCommitted> reply = DFS_AWAIT(session_.ask(request, {}, number));
+    if (!reply && reply.error().has_reason(reason::kSession)) {
+      const Result<void> replaced = DFS_AWAIT(session_.replace(request.holder.mount));
+      number = session_.fresh_request();
+      if (replaced) continue;
+      reply = replaced.error();
+    }
     if (!reply && needs_a_person(reply.error())) {
       DFS_AWAIT(stall(reply.error()));
       continue;

@@ -33,7 +33,9 @@ void note_lists(Attributes& inode) {
 
 // The batch names the holder, and the change what it expects.
 Caller bare(Caller as) {
-  return {as.named, as.uid, as.gid, std::move(as.groups)};
+  Caller queued{as.named, as.uid, as.gid, std::move(as.groups)};
+  queued.origin = as.origin;
+  return queued;
 }
 
 // The size after a commit that leaves no hole.

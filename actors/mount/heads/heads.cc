@@ -39,6 +39,11 @@ Heads::Heads(Bus& bus, MountSession& session)
   queue.on_refused = [this](const auto& lost, const Error& why) { note_refused(lost, why); };
 }
 
+Task<Result<void>> Heads::barrier() {
+  DFS_AWAIT_OK(queue.reach(queue.last()));
+  co_return memory.session.standing();
+}
+
 void Heads::tick() {
   leases.tick();
   if (queue.empty()) tree.trim();

@@ -39,7 +39,7 @@ class Heads {
   Task<Result<CommitWritesReply>> commit(CommitWrites request, Duration deadline, uint64_t number,
                                          bool may_queue, Cause cause = 0);
   // Waits until all earlier changes are durable, or are in `losses`. It fails as reach() does.
-  Task<Result<void>> barrier() { return queue.reach(queue.last()); }
+  Task<Result<void>> barrier();
   // For a change that the caller holds back: the attributes that `file` will have. Nothing unless a
   // read lease protects the file. Under a write lease, the queue holds it back instead.
   std::optional<InodeInfo> foresee(ChangeInode& change, const InodeInfo& file);

@@ -3,6 +3,7 @@
 
 #include "actors/mount/heads/heads.h"
 #include "actors/mount/heads/own_changes.h"
+#include "messages/reasons.h"
 
 namespace dfs::mount {
 
@@ -187,9 +188,13 @@ Task<Result<typename R::Reply>> Heads::change(R request, Cause cause, Duration d
   if constexpr (!std::is_same_v<R, CommitWrites>) {
     if (std::optional<InodesChanged> reply = once.reply_to(cause)) co_return std::move(*reply);
   }
+  MountSession& session = memory.session;
+  ChangeOrigin& origin = request.as.origin;
+  origin = once.origin_of(cause).value_or(origin.writer != 0 ? origin : session.origin());
   const uint64_t losses_seen = losses.events();
   if constexpr (!std::is_same_v<R, ChangeXattr>) {
-    if (may_queue && memory.session.settings().write_back && !leases.all().empty()) {
+    if (may_queue && session.settings().write_back && !leases.all().empty() &&
+        session.lives(origin.session)) {
       std::optional<typename R::Reply> reply = DFS_AWAIT(try_to_queue(request, cause));
       if (reply) co_return std::move(*reply);
     }
@@ -201,7 +206,18 @@ Task<Result<typename R::Reply>> Heads::change(R request, Cause cause, Duration d
   }
   const NameIn subject = subjects_of(request).front();
   wishes_.note(subject.directory, !subject.name.empty(), request.as);
-  co_return DFS_AWAIT(send(std::move(request), cause, deadline, number, losses_seen));
+  // The caller replaces a session that the request itself names.
+  if constexpr (requires { request.mount; }) {
+    if (request.mount != 0) {
+      co_return DFS_AWAIT(send(std::move(request), cause, deadline, number, losses_seen));
+    }
+  }
+  for (;; number = 0) {
+    const MountId carrier = session.id();
+    auto reply = DFS_AWAIT(send(request, cause, deadline, number, losses_seen));
+    if (reply || !reply.error().has_reason(reason::kSession)) co_return reply;
+    DFS_AWAIT_OK(session.replace(carrier));
+  }
 }
 
 Task<Result<InodesChanged>> Heads::ask(MakeInode request, Cause cause) {

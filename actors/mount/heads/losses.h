@@ -16,7 +16,7 @@ class Losses {
   Losses(Bus& bus, Notebook& notebook) : bus_(bus), notebook_(notebook) {}
 
   void add(const std::vector<PendingChange>& lost, const Error& why);
-  // Writes to a closed file. Its own CommitQueue tells the programs.
+  // Writes that were not in the queue. Their own CommitQueue tells the programs.
   void add_writes(const Error& why);
   void add_rescued(RescuedView rescued);
   void resume();

@@ -1,6 +1,7 @@
 #include "actors/mount/heads/mount_session.h"
 
 #include "actors/client/ask.h"
+#include "messages/reasons.h"
 
 namespace dfs::mount {
 
@@ -8,6 +9,8 @@ namespace {
 constexpr uint32_t kHeadsLevelMin = 4;  // lower levels check no cached names
 constexpr Duration kIndexPause = std::chrono::milliseconds(200);
 constexpr Duration kFailedHeadPause = std::chrono::milliseconds(100);
+// A restore goes on with a higher entry than this. A rebuild begins a new log, and new inodes.
+constexpr LogIndex kRestoredIndexMin = LogIndex{1} << 32;
 }  // namespace
 
 // A head whose disk fails cannot tell whether the others will apply the request. Only a repetition
@@ -36,8 +39,7 @@ Task<Result<void>> MountSession::open() {
                       "some heads run an earlier version than this mount; upgrade all heads first "
                       "(dfsctl --json head list shows their feature levels)"};
     }
-    opened_ = std::move(*reply);
-    note();
+    begin(std::move(*reply));
     if (id() != 0) co_return Result<void>();
     if (!told) bus.log(Level::warn, "waiting: the heads index all names for the first mount");
     DFS_AWAIT(sleep(bus, kIndexPause));
@@ -45,18 +47,63 @@ Task<Result<void>> MountSession::open() {
   co_return Error{Code::timeout, "the heads still index all names for the first mount; try later"};
 }
 
-void MountSession::open_without_session(OpenMountReply opened) {
+void MountSession::begin(OpenMountReply opened) {
   opened_ = std::move(opened);
+  incarnation_ = client_.calls().incarnation();
+  confirmed_ = {id(), id(), opened_.receipt.index, *incarnation_};
   note();
 }
 
+ChangeOrigin MountSession::origin() const {
+  return {confirmed_.writer, id(), std::max(known_index_, confirmed_.heard),
+          incarnation_.value_or(0)};
+}
+
+// It runs before the rest of the mount gets an answer.
+Result<void> MountSession::hear(Code code, LogIndex index, bool is_fresh) {
+  if (is_retryable(code)) return standing_;
+  needs_ticket_ = code == Code::login_needed;
+  const uint64_t present = client_.calls().incarnation();
+  const std::optional<uint64_t> former = std::exchange(incarnation_, present);
+  if (!former) confirmed_.incarnation = present;
+  if (former && *former != present) {
+    client_.bus().log(Level::error, "the cluster was restored; open files of this mount fail");
+    was_restored_ = true;
+    on_outdated();
+  }
+  if (was_restored_ && is_fresh && index != 0 && index < kRestoredIndexMin) {
+    shut_out({Code::expired, "the cluster was rebuilt", {{"reason", reason::kShutOut}}});
+  }
+  known_index_ = std::max(known_index_, index);
+  return standing_;
+}
+
+void MountSession::shut_out(Error why) {
+  if (!standing_) return;
+  client_.bus().log(Level::error, "this mount is fenced; unmount it", {{"why", why.text}});
+  standing_ = std::move(why);
+  note();
+  on_end();
+  on_outdated();
+}
+
 void MountSession::note() {
-  note_ = notebook.write(SessionNote{opened_, client_.bus().address(), client_.bus().brokers()});
+  SessionNote noted{opened_, client_.bus().address(), client_.bus().brokers()};
+  if (incarnation_) noted.confirmed = confirmed_;
+  if (!standing_) noted.shut_out = NotedError::of(standing_.error());
+  note_ = notebook.write(noted);
 }
 
 void MountSession::inherit() {
   for (auto& noted : notebook.inherit<SessionNote>()) {
     opened_ = std::move(noted.value.opened);
+    confirmed_ = {id(), id(), opened_.receipt.index};
+    if (noted.value.confirmed.writer != 0) {
+      confirmed_ = noted.value.confirmed;
+      incarnation_ = confirmed_.incarnation;
+      client_.calls().know_incarnation(confirmed_.incarnation);
+    }
+    if (noted.value.shut_out.code != Code::ok) standing_ = noted.value.shut_out.error();
     client_.bus().set_address(std::move(noted.value.address));
     for (const Link& broker : noted.value.brokers) client_.bus().add_broker(broker);
     note_ = std::move(noted.note);
@@ -67,13 +114,18 @@ Task<void> MountSession::reopen() {
   reopening_ = true;
   client_.bus().log(Level::warn, "the heads ended the session of this mount", {{"mount", id()}});
   on_end();
-  OpenMount request{{opened_.root.ino}, settings_.host, settings_.directory};
+  OpenMount request{{opened_.root.ino}, settings_.host, settings_.directory, confirmed_};
   Result<OpenMountReply> reply = DFS_AWAIT(ask_until_answered(request));
   if (reply.code() == Code::denied) {  // a token may reach its own directory by name only
     request.root = {kRootIno, settings_.path};
     reply = DFS_AWAIT(ask_until_answered(request));
   }
-  if (reply) opened_.mount = reply->mount;
+  if (reply) {
+    opened_.mount = reply->mount;
+    confirmed_ = origin();
+  } else if (reply.error().has_reason(reason::kShutOut)) {
+    shut_out(reply.error());
+  }
   note();
   reopened_ = reply ? Result<void>() : reply.error();
   reopening_ = false;
@@ -81,6 +133,7 @@ Task<void> MountSession::reopen() {
 }
 
 Task<Result<void>> MountSession::replace(MountId ended) {
+  DFS_CO_CHECK(standing_);
   if (ended == id() && !reopening_) scope_.spawn(reopen());
   while (reopening_) DFS_AWAIT(changed_.wait());
   co_return reopened_;

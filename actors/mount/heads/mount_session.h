@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "actors/client/client.h"
@@ -33,10 +34,13 @@ class MountSession {
       : client_(client), settings_(settings) {}
 
   Task<Result<void>> open();
-  void open_without_session(OpenMountReply opened);  // for a mount of the past
+  // For a mount of the past.
+  void open_without_session(OpenMountReply opened) { begin(std::move(opened)); }
   // The heads have ended this session: calls `on_end` and opens another. Many may call it at once.
   Task<Result<void>> replace(MountId ended);
   std::function<void()> on_end;
+  // The cluster was restored, or the mount is shut out. Nothing that it knows may be true any more.
+  std::function<void()> on_outdated = [] {};
   void inherit();  // in place of open(): continues the session of a predecessor
   void note();     // for a successor
 
@@ -45,6 +49,13 @@ class MountSession {
 
   MountId id() const { return opened_.mount; }
   bool lives(MountId mount) const { return mount == id() && !reopening_; }  // as far as is known
+  // Of a change that begins now.
+  ChangeOrigin origin() const;
+  // The same as of the last renewal. Until then, the mount has heard of all changes of open files.
+  const ChangeOrigin& confirmed() const { return confirmed_; }
+  // It fails for ever once the mount is shut out, and so does each request.
+  const Result<void>& standing() const { return standing_; }
+  bool needs_ticket() const { return needs_ticket_; }  // the last answer has said so
   const OpenMountReply& opened() const { return opened_; }
   void note_level(uint32_t level) { opened_.level = level; }
   bool has_allowances() const { return opened_.level >= kServersLevel; }
@@ -57,7 +68,9 @@ class MountSession {
   // The same `number` marks a repetition of a request.
   template <Request R>
   Task<Result<typename R::Reply>> ask(R request, Duration deadline = {}, uint64_t number = 0) {
+    DFS_CO_CHECK(standing_);
     notebook.commit();
+    const MountId asked_in = id();
     CallOptions options;
     options.deadline = deadline != Duration::zero() ? deadline : settings_.patience;
     options.request = number;
@@ -68,7 +81,11 @@ class MountSession {
     }
     Result<Answer<R>> answer =
         DFS_AWAIT(client_.calls().ask("monitor", std::move(request), options));
-    if (answer) known_index_ = std::max(known_index_, index_in(answer->message));
+    const LogIndex index = answer ? index_in(answer->message) : 0;
+    DFS_CO_CHECK(hear(answer.code(), index, !kHasReceipt<typename R::Reply>));
+    if (std::is_same_v<R, RenewMount> && asked_in == id()) {
+      confirmed_.heard = std::max(confirmed_.heard, index);
+    }
     if (answer) co_return std::move(answer->message);
     co_return DFS_AWAIT(retryable_if_in_doubt(std::move(answer).error()));
   }
@@ -84,18 +101,31 @@ class MountSession {
 
  private:
   template <class Reply>
+  static constexpr bool kHasReceipt = requires(Reply reply) {
+    reply.receipt;
+  };
+  template <class Reply>
   static LogIndex index_in(const Reply& reply) {
-    if constexpr (requires { reply.receipt; }) return reply.receipt.index;
+    if constexpr (kHasReceipt<Reply>) return reply.receipt.index;
     if constexpr (requires { reply.freshness; }) return reply.freshness.applied;
     if constexpr (requires { reply.index; }) return reply.index;
     return 0;
   }
+  void begin(OpenMountReply opened);
+  // `is_fresh`: the reply to a change may be a remembered one.
+  Result<void> hear(Code code, LogIndex index, bool is_fresh);
+  void shut_out(Error why);
   Task<void> reopen();
   Task<Error> retryable_if_in_doubt(Error error);
 
   Client& client_;
   const MountSettings& settings_;
   OpenMountReply opened_;
+  ChangeOrigin confirmed_;
+  std::optional<uint64_t> incarnation_;  // a predecessor of an earlier release has noted none
+  bool was_restored_ = false;
+  bool needs_ticket_ = false;
+  Result<void> standing_;
   Note note_;
   LogIndex known_index_ = 0;
   uint64_t requests_ = 0;

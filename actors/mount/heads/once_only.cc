@@ -41,6 +41,12 @@ std::optional<InodesChanged> OnceOnly::reply_to(Cause cause) const {
   return *decode<InodesChanged>(decode<OutcomeNote>(causes_.at(cause).note.text())->reply.bytes);
 }
 
+std::optional<ChangeOrigin> OnceOnly::origin_of(Cause cause) const {
+  const auto found = causes_.find(cause);
+  if (found == causes_.end() || found->second.origin.writer == 0) return std::nullopt;
+  return found->second.origin;
+}
+
 void OnceOnly::inherit() {
   for (auto& outcome : session_.notebook.inherit<OutcomeNote>()) {
     causes_[outcome.value.cause] = {std::move(outcome.note), true};
@@ -55,6 +61,7 @@ void OnceOnly::inherit() {
 template <Request R>
 Task<void> OnceOnly::repeat(SentNote sent) {
   Result<R> request = decode<R>(sent.request.bytes);
+  if (request && causes_.contains(sent.cause)) causes_[sent.cause].origin = request->as.origin;
   while (request) {
     if constexpr (std::is_same_v<R, CommitWrites>) {
       if (std::chrono::milliseconds(bus_.wall_ms() - sent.sent_ms) >= kRemembered) {

@@ -41,6 +41,8 @@ class OnceOnly {
   Task<void> settle(Settling settling);
   bool was_applied(Cause cause) const;
   std::optional<InodesChanged> reply_to(Cause cause) const;
+  // Of the change that the predecessor has sent for this cause.
+  std::optional<ChangeOrigin> origin_of(Cause cause) const;
   uint64_t copied_by(Cause cause) const;  // which was applied
   // The heads may have applied the commit, and forgotten that.
   bool is_in_doubt(Cause cause) const { return in_doubt_.contains(cause); }
@@ -49,6 +51,7 @@ class OnceOnly {
   struct Known {
     Note note;
     bool applied = false;
+    ChangeOrigin origin = {};
   };
   Note sending(const SentNote& sent);
   void keep(const OutcomeNote& outcome);

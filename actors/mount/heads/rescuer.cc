@@ -13,6 +13,8 @@ namespace {
 constexpr Duration kRescueWaits = std::chrono::seconds(8);
 constexpr uint32_t kNamesTriedMax = 64;
 constexpr size_t kKeptNameBytes = 200;
+// A copy in the cluster goes through the log of the heads.
+constexpr uint64_t kRescuedInClusterBytesMax = 4 << 20;
 
 void apply_writes(const PendingChange& change, LostFileNote& file) {
   const CommitWrites& writes = *change.writes;
@@ -123,19 +125,17 @@ Task<void> Rescuer::save_all() {
   DFS_AWAIT(sleep(bus_, Duration::zero()));  // the caller has not finished its notes
   for (bool answers = true; !waiting_.empty();) {
     const LostFileNote& file = waiting_.front().file;
+    LocalCopy copy{file.path, file.as, {}, file.is_whole};
+    if (file.former.empty()) copy.bytes.put(0, Payload::of(file.content.bytes));
     bool is_saved = false;
     for (size_t i = 0; i < file.directories.size() && answers && !avoids_cluster_ && !is_saved;
          ++i) {
-      const Result<std::string> name = DFS_AWAIT(save_in(file.directories[i], file));
+      const Result<std::string> name = DFS_AWAIT(save_in(file.directories[i], copy, file.former));
       if (name) report({file.path, directory_at(file.path, i) + "/" + *name});
       is_saved = name.ok();
       answers = !is_retryable(name.code());
     }
-    if (!is_saved && file.former.empty()) {
-      LocalCopy copy{file.path, file.as, {}, file.is_whole};
-      copy.bytes.put(0, Payload::of(file.content.bytes));
-      DFS_AWAIT(save_locally(std::move(copy)));
-    }
+    if (!is_saved && file.former.empty()) DFS_AWAIT(save_locally(std::move(copy)));
     waiting_.pop_front();
   }
   is_saving_ = false;
@@ -144,15 +144,15 @@ Task<void> Rescuer::save_all() {
 
 // The requests name no holder. So the mount's own leases do not miss the copy. No kernel has
 // checked that the writer may still come here, so the heads do.
-Task<Result<std::string>> Rescuer::save_in(Ino directory, const LostFileNote& file) {
-  Caller as = file.as;
-  as.checked = as.named;
+Task<Result<std::string>> Rescuer::save_in(Ino directory, const LocalCopy& file,
+                                           std::vector<CachedName> former) {
+  const Caller as{file.as.named, file.as.uid, file.as.gid, file.as.groups, file.as.named};
   for (uint32_t number = 0;; ++number) {
     const std::string name = name_of_copy(file.path, file.is_whole, bus_.wall_ms(), number);
     const At at{directory, "/" + name};
-    if (!file.former.empty()) {
-      MoveName move{{file.former[0].directory, "/" + file.former[0].name}, at, as};
-      move.as.cached = file.former;
+    if (!former.empty()) {
+      MoveName move{{former[0].directory, "/" + former[0].name}, at, as};
+      move.as.cached = former;
       move.replace = false;
       const Result<InodesChanged> moved = DFS_AWAIT(session_.ask(move, kRescueWaits));
       if (moved.code() == Code::exists && number < kNamesTriedMax) continue;
@@ -163,7 +163,7 @@ Task<Result<std::string>> Rescuer::save_in(Ino directory, const LostFileNote& fi
         DFS_AWAIT(session_.ask(MakeInode{at, as, FileType::file, 0600}, kRescueWaits));
     if (made.code() == Code::exists && number < kNamesTriedMax) continue;
     if (!made) co_return made.error();
-    const Result<void> filled = DFS_AWAIT(fill(made->inodes.front().ino, as, file.content.bytes));
+    const Result<void> filled = DFS_AWAIT(fill(made->inodes.front().ino, as, file.bytes));
     if (filled) co_return name;
     (void)DFS_AWAIT(session_.ask(RemoveName{at, as}, kRescueWaits));
     co_return filled.error();
@@ -171,14 +171,28 @@ Task<Result<std::string>> Rescuer::save_in(Ino directory, const LostFileNote& fi
 }
 
 // Small commits need no storage node.
-Task<Result<void>> Rescuer::fill(Ino copy, Caller as, const std::string& content) {
-  for (size_t offset = 0; offset < content.size(); offset += kSmallWriteBytesMax) {
-    CommitWrites part{{copy}, as, Edit::write, {}, {content.substr(offset, kSmallWriteBytesMax)}};
-    part.ranges = {{offset, part.content.bytes.size()}};
-    part.crc32c = crc32c(part.content.bytes);
-    DFS_AWAIT_OK(session_.ask(std::move(part), kRescueWaits));
+Task<Result<void>> Rescuer::fill(Ino copy, Caller as, const RangeMap<Payload>& bytes) {
+  for (const FileRange& range : bytes.ranges()) {
+    for (uint64_t offset = range.offset; offset < range.end(); offset += kSmallWriteBytesMax) {
+      CommitWrites part{{copy}, as, Edit::write};
+      part.ranges = {{offset, std::min<uint64_t>(kSmallWriteBytesMax, range.end() - offset)}};
+      bytes.visit(part.ranges.front(), [&](uint64_t, const Payload& piece) {
+        part.content.bytes += piece.view();
+        return true;
+      });
+      part.crc32c = crc32c(part.content.bytes);
+      DFS_AWAIT_OK(session_.ask(std::move(part), kRescueWaits));
+    }
   }
   co_return Result<void>();
+}
+
+Task<void> Rescuer::save_beside(Ino directory, LocalCopy copy) {
+  if (!avoids_cluster_ && copy.bytes.bytes() <= kRescuedInClusterBytesMax) {
+    const Result<std::string> name = DFS_AWAIT(save_in(directory, copy));
+    if (name) co_return report({copy.path, directory_at(copy.path, 0) + "/" + *name});
+  }
+  DFS_AWAIT(save_locally(std::move(copy)));
 }
 
 Task<void> Rescuer::save_locally(LocalCopy copy) {

@@ -1,4 +1,4 @@
-// Saves the bytes of closed files that the mount cannot commit. It makes a copy beside the file in
+// Saves the bytes of files that the mount cannot commit. It makes a copy beside the file in
 // the cluster. If that fails too, the copy goes to the disk of this machine.
 #pragma once
 
@@ -9,7 +9,7 @@
 
 namespace dfs::mount {
 
-// For the local disk.
+// The bytes of a file that need another place.
 struct LocalCopy {
   std::string path;  // of the file in the cluster
   Caller as;         // who has written it
@@ -28,6 +28,8 @@ class Rescuer {
       : bus_(bus), session_(session), losses_(losses) {}
 
   void take(const std::vector<PendingChange>& lost);
+  // The caller keeps the notes of these bytes until these two end. `directory` is that of the file.
+  Task<void> save_beside(Ino directory, LocalCopy copy);
   Task<void> save_locally(LocalCopy copy);
   void avoid_cluster() { avoids_cluster_ = true; }  // it does not answer
   void inherit();
@@ -45,8 +47,9 @@ class Rescuer {
   };
   void start();
   Task<void> save_all();
-  Task<Result<std::string>> save_in(Ino directory, const LostFileNote& file);
-  Task<Result<void>> fill(Ino copy, Caller as, const std::string& content);
+  Task<Result<std::string>> save_in(Ino directory, const LocalCopy& file,
+                                    std::vector<CachedName> former = {});
+  Task<Result<void>> fill(Ino copy, Caller as, const RangeMap<Payload>& bytes);
   void report(RescuedView rescued);
 
   Bus& bus_;

@@ -55,11 +55,23 @@ constexpr Cause cause_of(Cause call, CallStep step) {
   static constexpr NoteKind kKind = NoteKind::kind; \
   DFS_FIELDS(__VA_ARGS__)
 
+struct NotedError {
+  Code code = Code::ok;
+  std::string text = {};
+  std::map<std::string, std::string> cause = {};
+  DFS_FIELDS(code, text, cause)
+
+  static NotedError of(const Error& error) { return {error.code, error.text, error.cause}; }
+  Error error() const { return {code, text, cause}; }
+};
+
 struct SessionNote {
   OpenMountReply opened = {};
   std::string address = {};               // the heads remember their answers by it
   std::vector<std::string> brokers = {};  // with those that the mount has found
-  DFS_NOTE(session, opened, address, brokers)
+  ChangeOrigin confirmed = {};            // without a writer: of a release that knows no origins
+  NotedError shut_out = {};
+  DFS_NOTE(session, opened, address, brokers, confirmed, shut_out)
 };
 
 // A change that may be at the heads.
@@ -78,16 +90,6 @@ struct OutcomeNote {
   Blob reply = {};      // InodesChanged, or empty
   uint64_t copied = 0;  // bytes, by copy_file_range(2)
   DFS_NOTE(outcome, cause, reply, copied)
-};
-
-struct NotedError {
-  Code code = Code::ok;
-  std::string text = {};
-  std::map<std::string, std::string> cause = {};
-  DFS_FIELDS(code, text, cause)
-
-  static NotedError of(const Error& error) { return {error.code, error.text, error.cause}; }
-  Error error() const { return {code, text, cause}; }
 };
 
 // The queue of write-back.
@@ -168,8 +170,9 @@ struct FileNote {
   uint64_t failures = 0;
   uint64_t failures_reported = 0;
   NotedError failure = {};
+  ChangeOrigin of_dirty_pages = {};
   DFS_NOTE(file, present, earlier, reader, permits, kept_by, lock_losses, failures,
-           failures_reported, failure)
+           failures_reported, failure, of_dirty_pages)
 };
 
 // A FileHandle.

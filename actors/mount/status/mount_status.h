@@ -61,9 +61,11 @@ struct MountStatus {
   std::vector<RescuedView> rescued = {};
   std::vector<std::string> troubles = {};  // why changes wait
   bool is_settled = false;                 // no change of a closed file is on its way
+  std::string fenced = {};                 // why the mount will never work again
+  uint64_t timed_commits = 0;              // commits and batches that a timer has cut short
   DFS_FIELDS(pid, mount, connected, open_files, uncommitted_bytes, waits, write_back, requests,
              queued_changes, failure, leases, version, restarts, keeper, pid_namespace, rescued,
-             troubles, is_settled)
+             troubles, is_settled, fenced, timed_commits)
 };
 
 }  // namespace dfs::mount

@@ -69,7 +69,8 @@ const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
                                             Type::ReadPastXattrs,
                                             Type::ReadPastSlices};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
-const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool};
+const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool,
+                                              Type::FenceMounts, Type::BecomeSoleWriter};
 const std::set<Type> kServedForVault = {Type::AddVault,     Type::RemoveVault,
                                         Type::SetPoolVault, Type::ListVaultPoints,
                                         Type::CheckVault,   Type::FetchObjects};

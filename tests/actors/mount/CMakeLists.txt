@@ -3,6 +3,7 @@ dfs_test_suite(mount
   batches_test.cc
   callers_test.cc
   content_test.cc
+  fencing_test.cc
   kernel_names_test.cc
   leases_test.cc
   losses_test.cc

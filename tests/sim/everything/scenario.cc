@@ -26,7 +26,7 @@ void draw_machines(Scenario& scenario, Random& random) {
     options.full_percent = static_cast<uint32_t>(random.between(80, 90));
   }
   options.clients = options.gateways = 1;
-  options.mounts = 2;
+  options.mounts = 3;
   options.lock_clients = 0;
   options.log_ins = random.chance(0.4);
 }

@@ -7,6 +7,7 @@
 #include "tests/sim/everything/auditor.h"
 #include "tests/sim/everything/disaster.h"
 #include "tests/sim/everything/ending.h"
+#include "tests/sim/everything/exile.h"
 #include "tests/sim/everything/safety_watch.h"
 #include "tests/sim/everything/set_up.h"
 #include "tests/sim/everything/vault_drill.h"
@@ -112,13 +113,14 @@ class Run {
     const std::vector<std::pair<Process*, Seat::Way>> ways = {
         {cluster_.clients().front(), Seat::Way::dfsctl},
         {cluster_.gateways().front(), Seat::Way::s3},
-        {cluster_.mounts().front(), Seat::Way::mount},
-        {cluster_.mounts().back(), Seat::Way::write_back_mount}};
+        {cluster_.mounts()[0], Seat::Way::mount},
+        {cluster_.mounts()[1], Seat::Way::write_back_mount}};
     for (const auto& way : ways) {
       DFS_AWAIT_VALUE(const Seat seat, make_seat(stage_, way.second));
       users_.emplace_back(stage_, *way.first, seat, world_.random().fork());
       user_processes_.push_back(way.first);
     }
+    user_processes_.push_back(cluster_.mounts().back());  // of the exile
     co_return Result<void>();
   }
 
@@ -138,9 +140,18 @@ class Run {
     seat_users_again();
     operator_.begin();
     era_->nemesis.begin();
+    if (is_last) begin_exile();
     let_users_work(stage_.scenario.work);
+    for (int more = 0; more < 15 && exile_.is_under_way(); ++more) let_users_work(seconds(1));
+    exile_.end();
     operator_.end();
     return end_users();
+  }
+
+  void begin_exile() {
+    Random& random = world_.random();
+    Process* const companion = random.chance(0.3) ? cluster_.mounts()[random.below(2)] : nullptr;
+    exile_.begin(*cluster_.mounts().back(), companion);
   }
 
   void seat_users_again() {
@@ -152,6 +163,7 @@ class Run {
     const Duration end = world_.now() + time;
     while (world_.now() < end && stage_.findings.good()) {
       for (User& user : users_) user.poll();
+      exile_.poll();
       const std::string failure = cluster_.revive();
       if (!failure.empty()) stage_.findings.fault(failure);
       world_.run_for(std::chrono::milliseconds(100));
@@ -270,7 +282,7 @@ class Run {
     if (!end_harms() || !settle_heads() || !stage_.must("resuming", release_tasks(stage_))) {
       return false;
     }
-    if (!note_safe_point()) return false;
+    if (!stage_.must("judging the exile", exile_.judge()) || !note_safe_point()) return false;
     bucket_.faults = {};
     if (stage_.scenario.nearly_full &&
         !stage_.must("making room in a full cluster", thin_out_full_cluster(stage_))) {
@@ -287,6 +299,7 @@ class Run {
   Cluster& cluster_ = stage_.cluster;
   Checkers checkers_{world_, cluster_, stage_.options, stage_.findings};
   Operator operator_{stage_, world_.random().fork()};
+  Exile exile_{stage_, world_.random().fork()};
   std::deque<User> users_;
   std::vector<Process*> user_processes_;
   std::deque<Era> eras_;  // the timers of a former nemesis may still fire
