@@ -88,6 +88,22 @@ std::vector<CLI::ConfigItem> items_in(std::string text) {
   return items;
 }
 
+Result<std::vector<CLI::ConfigItem>> items_in_file(const std::string& file) {
+  const auto text = read_text_file(file, plain_settings);
+  if (!text) return Error{Code::usage, "the configuration file " + text.error().text};
+  try {
+    return items_in(*text);
+  } catch (const CLI::Error& error) {
+    return Error{Code::usage, file + ": " + error.what()};
+  }
+}
+
+std::string name_of_item(const CLI::ConfigItem& item) {
+  std::string name = item.fullname();
+  std::ranges::replace(name, '_', '-');
+  return name;
+}
+
 // Only the last of several values counts, except for lists.
 template <class T>
 Result<void> take_parsed(Result<T> parsed, T& value) {
@@ -261,20 +277,11 @@ struct Settings::State {
 
   Result<void> take_file(const std::string& file) {
     if (file.empty()) return {};
-    const auto text = read_text_file(file, plain_settings);
-    if (!text) return {Code::usage, "the configuration file " + text.error().text};
-    std::vector<CLI::ConfigItem> items;
-    try {
-      items = items_in(*text);
-    } catch (const CLI::Error& error) {
-      return {Code::usage, file + ": " + error.what()};
-    }
+    DFS_VALUE(const std::vector<CLI::ConfigItem> items, items_in_file(file));
     for (const CLI::ConfigItem& item : items) {
       // CLI11 marks the begin and the end of a section by items of these names.
       if (item.name == "++" || item.name == "--") continue;
-      std::string name = item.fullname();
-      std::replace(name.begin(), name.end(), '_', '-');
-      Setting* setting = find(name);
+      Setting* setting = find(name_of_item(item));
       if (setting == nullptr) return unknown_key(file, item.fullname());
       if (setting->source != "default" && setting->source != "file " + file) continue;
       // `10 GB` without quotes is one value all the same.
@@ -297,6 +304,15 @@ struct Settings::State {
             {{"file", file}, {"key", key}, {"nearest", near}}};
   }
 };
+
+Result<std::vector<std::string>> values_in_file(const std::string& file, const std::string& name) {
+  DFS_VALUE(const std::vector<CLI::ConfigItem> items, items_in_file(file));
+  std::vector<std::string> values;
+  for (const CLI::ConfigItem& item : items) {
+    if (name_of_item(item) == name) values = split_commas(item.inputs);
+  }
+  return values;
+}
 
 Settings::Settings(CLI::App& app, const std::string& file_variable)
     : state_(std::make_unique<State>(app)) {

@@ -40,6 +40,9 @@ std::string nearest(std::string_view word, const std::vector<std::string>& known
 // they name a file or a directory.
 bool is_secret_name(std::string_view name);
 
+// The values of one key in a file of settings, whatever other keys it has. `usage`.
+Result<std::vector<std::string>> values_in_file(const std::string& file, const std::string& name);
+
 // Of a setting's value. One outside is an error that names them.
 template <class T>
 struct Limits {

@@ -159,6 +159,7 @@ dfs_library(dfs_commands
   commands/files/links.cc
   commands/files/list.cc
   commands/files/mount.cc
+  commands/files/mount_fence.cc
   commands/files/namespace.cc
   commands/files/peek.cc
   commands/files/quotas.cc
@@ -200,6 +201,7 @@ target_link_libraries(dfsctl PRIVATE dfs_all_commands)
 dfs_link_first(dfsctl ${hot_client})
 
 add_executable(mount.zdfs
+  mount/cluster_watch.cc
   mount/keeper_link.cc
   mount/kept_memory.cc
   mount/libraries.cc

@@ -36,6 +36,7 @@ struct GlobalOptions {
   bool spread_reads = false;
   bool find_heads = true;
   std::string brokers_file = {};  // a log-in writes the heads into it; empty: into no file
+  std::string cluster_file = {};  // the file that has named the brokers; a mount follows it
   std::string ticket;             // as text, or @FILE with that text
   std::string ticket_directory = TicketStore::default_directory();
   std::string log_level = "warn";

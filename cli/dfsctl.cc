@@ -68,10 +68,10 @@ int run(int argc, char** argv) {
     return misuse(context, "no broker is known; give --broker tcp://HOST:PORT or --config FILE");
   }
   context.waits_for_brokers = settings.source_of("timeout") != "default";
+  context.options.cluster_file = file_of_brokers(settings);
   // Only a file that asks for it is rewritten, as that of `dfsctl connect` does.
-  const std::string source = settings.source_of("broker");
-  if (source.starts_with("file ") && settings.source_of("find-heads") != "default") {
-    context.options.brokers_file = source.substr(source.find(' ') + 1);
+  if (settings.source_of("find-heads") != "default") {
+    context.options.brokers_file = context.options.cluster_file;
   }
   // Every user of the machine sees the arguments of a process.
   const bool shows_ticket = settings.source_of("ticket").starts_with("flag");

@@ -64,6 +64,18 @@ Result<void> complete_client_settings(Settings& settings) {
   return {};
 }
 
+std::string file_of_brokers(const Settings& settings) {
+  const std::string source = settings.source_of("broker");
+  return source.starts_with("file ") ? source.substr(source.find(' ') + 1) : "";
+}
+
+Result<ClusterCard> read_client_file(const std::string& path) {
+  ClusterCard card;
+  DFS_VALUE(card.brokers, values_in_file(path, "broker"));
+  DFS_VALUE(card.cluster_keys, values_in_file(path, "cluster-key"));
+  return card;
+}
+
 Result<void> write_client_file(const std::string& path, const ClusterCard& card,
                                const std::string& comment) {
   namespace fs = std::filesystem;

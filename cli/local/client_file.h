@@ -16,6 +16,11 @@ std::string user_client_file();
 // is chosen, by --config, `cluster-key` or `insecure`. So settings of two clusters never mix.
 Result<void> complete_client_settings(Settings& settings);
 
+// The file that has given `broker` its value; empty if none has.
+std::string file_of_brokers(const Settings& settings);
+// Its `broker` and `cluster-key`. `usage`.
+Result<ClusterCard> read_client_file(const std::string& path);
+
 // Makes the file name this cluster, and keeps its other lines. A card without keys means an
 // insecure cluster. A new file begins with `comment`. Everybody can read the file. `local_io`.
 Result<void> write_client_file(const std::string& path, const ClusterCard& card,

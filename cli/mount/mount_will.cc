@@ -19,6 +19,8 @@ struct WrittenWill {
     auto& global = self.will.global;
     visit("brokers", global.brokers);
     visit("brokers_file", global.brokers_file);
+    visit("cluster_file", global.cluster_file);
+    visit("cluster", self.will.cluster);
     visit("timeout", self.timeout);
     visit("jobs", global.jobs);
     visit("spread_reads", global.spread_reads);

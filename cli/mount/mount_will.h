@@ -1,5 +1,6 @@
-// The settings of a mount, as a worker leaves them to its successors. These read no file of
-// settings again, because it may have changed. A new field needs a default that means "as before".
+// The settings of a mount, as a worker leaves them to its successors. These take nothing from
+// a file of settings, because it may have changed. A new field needs a default that means "as
+// before".
 #pragma once
 
 #include <string>
@@ -13,6 +14,7 @@ struct Will {
   MountOptions options;
   std::string ticket;  // in use
   uint64_t device = 0;
+  std::string cluster = {};  // its id; empty: not known
 };
 
 std::string encode_will(const Will& will);

@@ -9,10 +9,12 @@
 #include <fstream>
 #include <iostream>
 
+#include "actors/client/ask.h"
 #include "actors/mount/fuse_device.h"
 #include "broker/log.h"
 #include "broker/text_file.h"
 #include "cli/local/client_file.h"
+#include "cli/mount/cluster_watch.h"
 #include "cli/mount/keeper_link.h"
 #include "cli/mount/kept_memory.h"
 #include "cli/mount/libraries.h"
@@ -76,15 +78,17 @@ Result<std::string> ticket_on_disk(const GlobalOptions& options) {
 }
 
 // A token with fewer rights would fail the changes that a write-back mount has accepted already.
+// A token for others has no uid. So its user may have another name only after a refusal.
 bool can_replace(const std::string& ticket, const std::string& other,
-                 const mount::MountSettings& settings) {
+                 const mount::MountSettings& settings, bool is_refused = false) {
   const auto first = unverified_ticket(ticket);
   const auto next = unverified_ticket(other);
   if (!first || !next) return false;
   const bool keeps_rights = (!next->read_only || first->read_only) &&
                             (next->below == first->below || is_within(settings.path, next->below));
-  return next->user == first->user && next->uid == first->uid && next->others == first->others &&
-         (keeps_rights || !settings.write_back);
+  const bool is_same_user = next->cluster == first->cluster && next->uid == first->uid &&
+                            (first->uid != kNobodyUid || next->user == first->user || is_refused);
+  return is_same_user && next->others == first->others && (keeps_rights || !settings.write_back);
 }
 
 Task<void> give_signs(Bus& bus, int socket) {
@@ -102,7 +106,10 @@ class Worker {
         start_(std::move(start)),
         point_(options.settings.path, options.settings.directory, options.kernel) {}
 
-  void continue_with(dev_t device) { point_.inherit(std::move(start_.connection), device); }
+  void continue_with(const Will& will) {
+    point_.inherit(std::move(start_.connection), will.device);
+    cluster_ = will.cluster;
+  }
 
   int run() {
     pthread_sigmask(SIG_BLOCK, &ending_, nullptr);
@@ -138,7 +145,12 @@ class Worker {
         client, dynamic_cast<Watching&>(client.bus()), options_.settings,
         mount::Keeping{memory, briefing.restarts, briefing.keeper, version_number()},
         [] { ::kill(::getpid(), SIGTERM); });
-    co_return DFS_AWAIT(device_->mount(point_.attachment()));
+    DFS_AWAIT_OK(device_->mount(point_.attachment()));
+    if (is_first()) {
+      const Result<ClusterCard> card = DFS_AWAIT(ask_monitor(client, DescribeCluster{}));
+      if (card) cluster_ = card->cluster;
+    }
+    co_return Result<void>();
   }
 
   // It must neither unmount nor change the notes.
@@ -164,7 +176,7 @@ class Worker {
   }
 
   void leave_will() const {
-    const Will will{context_.options, options_, ticket_, point_.device_number()};
+    const Will will{context_.options, options_, ticket_, point_.device_number(), cluster_};
     say(start_.socket, Word::will, encode_will(will));
   }
 
@@ -174,33 +186,62 @@ class Worker {
         [this](Client& client) { client.scope().spawn(give_signs(client.bus(), start_.socket)); });
     const timespec period{1, 0};
     while (sigtimedwait(&ending_, nullptr, &period) < 0) {
+      follow_cluster();
       follow_ticket();
       follow_program();
     }
   }
 
+  bool has_keeper() const { return ::getppid() == static_cast<pid_t>(start_.briefing.keeper); }
+
+  // This is like a crash, but between two steps of the client's thread.
+  void give_way_to_successor() {
+    flush_log();
+    context_.session().post([](Client&) { ::kill(::getpid(), SIGKILL); });
+  }
+
+  // The sockets of a worker keep their keys, so new keys need a successor.
+  void follow_cluster() {
+    GlobalOptions& global = context_.options;
+    std::vector<std::string>& keys = global.security_options.cluster_keys;
+    const auto card = watch_.look(global.cluster_file, {global.brokers, keys, cluster_});
+    if (!card) return;
+    log_event(Level::warn, "mount", "the mount takes new addresses or keys of its cluster",
+              {{"file", global.cluster_file}});
+    global.brokers = card->brokers;
+    const bool has_new_keys = std::exchange(keys, card->cluster_keys) != card->cluster_keys;
+    leave_will();
+    if (has_new_keys && has_keeper()) return give_way_to_successor();
+    context_.session().post([brokers = card->brokers](Client& client) {
+      for (const std::string& broker : brokers) client.bus().add_broker(broker);
+    });
+  }
+
+  Task<Result<bool>> needs_ticket() { co_return device_->system.common().session.needs_ticket(); }
+
   // A mount outlives its tickets. It takes each new one of the same user.
   void follow_ticket() {
     const Result<std::string> found = ticket_on_disk(context_.options);
-    if (!found || *found == ticket_ || !can_replace(ticket_, *found, options_.settings)) return;
+    if (!found || *found == ticket_) return;
+    const auto is_refused =
+        context_.session().run<bool>([this](Client&) { return needs_ticket(); });
+    if (!can_replace(ticket_, *found, options_.settings, is_refused && *is_refused)) return;
     ticket_ = *found;
     leave_will();
     context_.session().post([ticket = ticket_](Client& client) { client.set_ticket(ticket); });
   }
 
-  // A new file counts when it has stayed the same for two looks. The upgrade is then like a crash,
-  // but between two steps of the client's thread. Without a keeper, no successor would come.
+  // A new file counts when it has stayed the same for two looks.
   void follow_program() {
     const Briefing& briefing = start_.briefing;
-    if (briefing.program.empty() || ::getppid() != static_cast<pid_t>(briefing.keeper)) return;
+    if (briefing.program.empty() || !has_keeper()) return;
     const std::string stamp = stamp_of(briefing.program);
     if (std::exchange(last_stamp_, stamp) != stamp || stamp.empty() || stamp == briefing.stamp) {
       return;
     }
     log_event(Level::warn, "mount", "the worker ends for an upgrade",
               {{"program", briefing.program}});
-    flush_log();
-    context_.session().post([](Client&) { ::kill(::getpid(), SIGKILL); });
+    give_way_to_successor();
   }
 
   Context& context_;
@@ -210,6 +251,8 @@ class Worker {
   const sigset_t ending_ = ending_signals(options_.foreground);
   std::unique_ptr<mount::FuseDevice> device_;
   std::string ticket_;
+  std::string cluster_;  // its id
+  ClusterWatch watch_;
   std::string last_stamp_;
 };
 
@@ -250,7 +293,7 @@ int run_successor() {
              {"version", version_number()},
              {"restarts", start->briefing.restarts}});
   Worker worker(context, will->options, std::move(*start));
-  worker.continue_with(will->device);
+  worker.continue_with(*will);
   return worker.run();
 }
 

@@ -85,6 +85,9 @@ Result<void> place_own_files(GlobalOptions& global, MountOptions& options) {
   if (rescue.empty() && ::geteuid() == 0) rescue = kRescueDirectoryOfRoot;
   if (rescue.empty() && !global.ticket_directory.empty())
     rescue = global.ticket_directory + "/rescued";
+  std::string& followed = global.cluster_file;
+  if (!followed.empty()) followed = fs::absolute(followed, error);
+  if (fs::weakly_canonical(followed, error).string().starts_with(directory + "/")) followed.clear();
   std::string token = global.ticket.starts_with("@") ? global.ticket.substr(1) : "";
   if (!token.empty()) global.ticket = "@" + fs::absolute(token, error).string();
   for (std::string* path :
@@ -180,6 +183,10 @@ int run_mount(const std::vector<std::string>& words) {
   add_global_settings(settings, context.options);
   std::string moment;
   add_mount_settings(settings, options, moment);
+  std::string& cluster_file = context.options.cluster_file;
+  settings.add(
+      "cluster-file", cluster_file,
+      "follow broker and cluster-key in this file; default: the file that names the brokers");
   if (arguments->sloppy) drop_unknown_settings(app, arguments->settings);
   try {
     app.parse(std::vector<std::string>(arguments->settings.rbegin(), arguments->settings.rend()));
@@ -201,6 +208,7 @@ int run_mount(const std::vector<std::string>& words) {
       !context.options.ticket.starts_with("@")) {
     return refuse_mount({Code::usage, "all users can read the options; give ticket=@FILE"});
   }
+  if (cluster_file.empty()) cluster_file = file_of_brokers(settings);
   context.waits_for_brokers = settings.source_of("timeout") != "default";
   const MadeSecurity security = client_security(context.options.security_options);
   if (!security) return refuse_mount(security.error());

@@ -58,6 +58,7 @@ std::map<std::string, std::string> settings_for_mount(const Context& context) {
       {"DFS_BROKER", with_commas(options.brokers)},
       {"DFS_INSECURE", options.security_options.insecure ? "true" : "false"},
       {"DFS_CLUSTER_KEY", with_commas(options.security_options.cluster_keys)},
+      {"DFS_CLUSTER_FILE", options.cluster_file},
       {"DFS_TICKET", options.ticket},
       {"DFS_TICKET_DIR", options.ticket_directory},
       {"DFS_CACHE_DIR", options.cache_directory},
@@ -274,6 +275,7 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
     const auto told = status_of_mount(mounted);
     const mount::MountStatus status = told ? *told : mount::MountStatus{.connected = false};
     const std::string state = !told                     ? told.error().text
+                              : !status.fenced.empty()  ? "fenced"
                               : !status.failure.empty() ? "failed"
                               : status.connected        ? "connected"
                                                         : "waiting";
@@ -290,7 +292,10 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
                std::to_string(status.open_files), human_bytes(status.uncommitted_bytes),
                status.version.empty() ? "-" : printable(status.version),
                status.version.empty() ? "-" : std::to_string(status.restarts)});
-    if (!status.failure.empty()) {
+    if (!status.fenced.empty()) {
+      waits += printable(mounted.directory) + ": " + printable(status.fenced) +
+               "; end its programs, unmount it, and mount again\n";
+    } else if (!status.failure.empty()) {
       waits += printable(mounted.directory) + ": " + printable(status.failure) +
                "; read the log of the mount, then run dfsctl mount resume\n";
     }
