@@ -32,6 +32,20 @@ Result<std::optional<gid_t>> group_in(const std::string& text) {
   return Error{Code::invalid, "the fsGroup " + text + " is no number of a group"};
 }
 
+Writers writers_of(const csi::VolumeCapability& capability) {
+  using Access = csi::VolumeCapability::AccessMode;
+  switch (capability.access_mode().mode()) {
+    case Access::SINGLE_NODE_SINGLE_WRITER:
+      return Writers::one_pod;
+    case Access::SINGLE_NODE_WRITER:
+    case Access::SINGLE_NODE_MULTI_WRITER:
+    case Access::MULTI_NODE_SINGLE_WRITER:
+      return Writers::one_node;
+    default:
+      return Writers::any;
+  }
+}
+
 void add_usage(csi::NodeGetVolumeStatsResponse& reply, csi::VolumeUsage::Unit unit, uint64_t total,
                uint64_t free) {
   const auto fitted = [](uint64_t count) {
@@ -74,9 +88,10 @@ class NodeService final : public csi::Node::Service {
     options->read_only |= request->readonly();
     const auto group = group_in(request->volume_capability().mount().volume_mount_group());
     if (!group) return status_of(group.error());
-    const Result<void> done =
-        mounts_.publish({request->volume_id(), request->target_path(), *options, *group,
-                         [context] { return context->IsCancelled(); }});
+    const Result<void> done = mounts_.publish(
+        {request->volume_id(), request->target_path(), *options, *group,
+         [context] { return context->IsCancelled(); },
+         options->read_only ? Writers::any : writers_of(request->volume_capability())});
     return done ? Status::OK : status_of(done.error());
   }
 

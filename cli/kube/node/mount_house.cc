@@ -13,7 +13,6 @@
 #include "actors/client/descriptor.h"
 #include "actors/client/paths.h"
 #include "broker/whole_file.h"
-#include "cli/kube/common/credentials.h"
 #include "cli/local/mount_table.h"
 #include "cli/terminal/programs.h"
 #include "messages/crypto/hashes.h"
@@ -124,8 +123,11 @@ Result<void> MountHouse::renew_name_service() const {
   return {};
 }
 
-Result<void> MountHouse::renew_token(const std::string& token) const {
-  return place_file(root() + kHouseToken, token + "\n", 0600);
+Result<void> MountHouse::renew_credentials(const Credentials& credentials) const {
+  const std::string cluster = "broker = " + json_quote(credentials.brokers) +
+                              "\ncluster-key = " + json_quote(credentials.cluster_keys) + "\n";
+  DFS_CHECK(place_file(root() + kHouseCluster, cluster, 0644));
+  return place_file(root() + kHouseToken, credentials.token + "\n", 0600);
 }
 
 }  // namespace dfs::kube

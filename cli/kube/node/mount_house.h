@@ -8,13 +8,14 @@
 #include <string>
 #include <vector>
 
-#include "messages/result.h"
+#include "cli/kube/common/credentials.h"
 
 namespace dfs::kube {
 
 // As a mount sees them.
 inline constexpr const char* kHouseProgram = "/bin/mount.zdfs";
 inline constexpr const char* kHouseToken = "/etc/token";
+inline constexpr const char* kHouseCluster = "/etc/cluster.conf";
 // In the folder of a volume.
 inline constexpr const char* kFolderMountPoint = "/mount";
 inline constexpr const char* kFolderInode = "/inode";      // of the directory that is mounted
@@ -40,7 +41,8 @@ class MountHouse {
   // Running mounts upgrade themselves when the program is new. So it comes after its libraries.
   Result<void> install(const std::string& program) const;
   Result<void> renew_name_service() const;
-  Result<void> renew_token(const std::string& token) const;
+  // Running mounts follow these files.
+  Result<void> renew_credentials(const Credentials& credentials) const;
 
  private:
   std::string plugin_;

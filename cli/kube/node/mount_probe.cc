@@ -56,6 +56,9 @@ std::string trouble_of(const Result<MountLook>& look) {
   }
   if (!look) return "the mount does not answer; check the load of the node, and the ZDFS cluster";
   const mount::MountStatus& status = look->status;
+  if (!status.fenced.empty()) {
+    return status.fenced + "; delete the pod, and its successor gets a new mount";
+  }
   if (!status.failure.empty()) {
     return "changes were lost: " + status.failure +
            "; read the log of the driver on this node, and run dfsctl mount resume in its pod";

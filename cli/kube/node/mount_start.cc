@@ -87,11 +87,12 @@ Result<int> start_in_house(const MountHouse& house, const std::string& handle,
 Result<void> start_mount(const MountHouse& house, const Credentials& credentials,
                          const std::string& handle, const std::vector<std::string>& settings) {
   const std::string folder = house.folder_of(handle);
-  DFS_CHECK(house.renew_token(credentials.token));
+  DFS_CHECK(house.renew_credentials(credentials));
   DFS_VALUE(const pid_t child,
             cli::start_program({"/proc/self/exe", kStartCommand, house.plugin_directory(), handle,
                                 with_commas(settings)},
                                {{"DFS_BROKER", credentials.brokers},
+                                {"DFS_CLUSTER_FILE", kHouseCluster},
                                 {"DFS_CLUSTER_KEY", credentials.cluster_keys}}));
   const int status = cli::wait_for_program(child, [] { return false; });
   if (status == cli::kExitOk) return {};

@@ -1,4 +1,4 @@
-// Opens the session of a mount, and ends it at once. The token of a node may ask for nothing else.
+// Asks the heads whether a mount can work. The token of a node may ask only about mounts.
 #pragma once
 
 #include "actors/client/ask.h"
@@ -6,7 +6,13 @@
 
 namespace dfs::kube {
 
-// The reply has the directory at `path`, and the feature level of the heads.
+inline Task<Result<bool>> has_session(Client& client, MountId mount) {
+  DFS_AWAIT_VALUE(const MountList list, ask_monitor(client, ListMounts{mount - 1}));
+  co_return !list.mounts.empty() && list.mounts.front().mount == mount;
+}
+
+// Opens a session, and ends it at once. The reply has the directory at `path`, and the feature
+// level of the heads.
 inline Task<Result<OpenMountReply>> try_mount(Client& client, std::string path) {
   while (true) {
     DFS_AWAIT_VALUE(const OpenMountReply opened,

@@ -32,7 +32,7 @@ Result<void> Upkeep::begin() {
 void Upkeep::renew_files() const {
   Result<void> renewed = house_.renew_name_service();
   const Result<Credentials> credentials = link_.credentials();
-  if (renewed && credentials) renewed = house_.renew_token(credentials->token);
+  if (renewed && credentials) renewed = house_.renew_credentials(*credentials);
   if (!renewed) log_event(Level::warn, "driver", renewed.error().text);
   for (const std::string& folder : house_.folders()) {
     const std::vector<std::string> lines = take_log_lines(folder);

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <thread>
 
 #include "actors/client/descriptor.h"
 #include "actors/client/paths.h"
@@ -16,6 +17,8 @@
 #include "cli/kube/node/group_change.h"
 #include "cli/kube/node/mount_start.h"
 #include "cli/kube/node/mount_trial.h"
+#include "messages/doors/fences.h"
+#include "messages/feature_levels.h"
 
 namespace dfs::kube {
 
@@ -25,9 +28,15 @@ using std::chrono::seconds;
 
 constexpr Duration kTurnAwaited = seconds(30);
 constexpr Duration kMountAnswers = seconds(10);
+constexpr Duration kSessionAwaited = seconds(15);
+constexpr Duration kSessionPause = std::chrono::milliseconds(250);
 constexpr Duration kDrainAwaited = seconds(10);
 // A detached mount may still send changes, and writes its log meanwhile.
 constexpr Duration kFolderKept = std::chrono::hours(1);
+
+Error given_up() {
+  return {Code::cancelled, "kubelet no longer waits for this call"};
+}
 
 // These two never touch a mount, so they work when it is dead or stands still.
 std::optional<cli::LocalMount> top_mount(const std::vector<cli::LocalMount>& all,
@@ -93,42 +102,98 @@ Result<void> VolumeMounts::publish(const Publication& wanted) {
               : !cli::source_of_mount(wanted.target).empty()) {
     return {Code::exists, wanted.target + " has another mount"};
   }
-  DFS_VALUE(const cli::LocalMount source, live_mount(wanted));
+  const bool is_sole = wanted.writers != Writers::any;
+  // kubelet repeats the call for a pod that runs. That pod must not take the volume back.
+  if (present && is_sole) {
+    const Result<MountLook> look = await_session(*present);
+    if (look && !look->status.fenced.empty()) return {Code::denied, trouble_of(look)};
+    if (!look && look.code() != Code::io_error) return look.error();
+  }
+  DFS_VALUE(const OpenMountReply found, find_directory(wanted.handle));
+  DFS_VALUE(const cli::LocalMount source, live_mount(wanted, found.root.ino));
   if (present && present->device == source.device) return {};
+  if (is_sole && found.level >= kFencingLevel) DFS_CHECK(fence_former_writer(source, wanted));
   if (wanted.group && !wanted.options.read_only)
     DFS_CHECK(give_to_group(source.directory, *wanted.group));
   return attach(source, wanted);
 }
 
-Result<cli::LocalMount> VolumeMounts::live_mount(const Publication& wanted) {
-  const std::string folder = house_.folder_of(wanted.handle);
-  const std::string point = folder + kFolderMountPoint;
-  const Result<OpenMountReply> tried =
-      link_.run<OpenMountReply>([&](Client& client) { return try_mount(client, wanted.handle); });
+Result<OpenMountReply> VolumeMounts::find_directory(const std::string& handle) {
+  Result<OpenMountReply> tried =
+      link_.run<OpenMountReply>([&](Client& client) { return try_mount(client, handle); });
   if (tried.code() == Code::not_found || tried.code() == Code::not_directory ||
       tried.code() == Code::is_link) {
     return Error{Code::not_found,
                  tried.error().text + "; make that directory, or correct the volumeHandle"};
   }
-  if (!tried) return tried.error();
-  const std::string inode = std::to_string(tried->root.ino);
+  return tried;
+}
+
+// A mount hears of a fence or a restore only with its next answer. So the heads must confirm it.
+Result<MountLook> VolumeMounts::await_session(const cli::LocalMount& mounted) {
+  for (const Instant end = steady_now() + kSessionAwaited; steady_now() < end;) {
+    Result<MountLook> look = probe_.look(mounted, kMountAnswers);
+    if (!look || !look->status.fenced.empty()) return look;
+    const auto ask = [&](Client& client) { return has_session(client, look->status.mount); };
+    DFS_VALUE(const bool lives, link_.run<bool>(ask));
+    if (lives && look->status.connected) return look;
+    std::this_thread::sleep_for(kSessionPause);
+  }
+  return Error{Code::unavailable,
+               "the mount of this volume does not reach the cluster; if that lasts, delete its "
+               "pods on this node"};
+}
+
+Result<std::string> VolumeMounts::flaw_of(const cli::LocalMount& present, const Publication& wanted,
+                                          Ino directory) {
+  using Flaw = std::string;
+  if (wanted.writers == Writers::one_pod && !cli::mount_at(wanted.target)) {
+    return Flaw("a volume for one pod goes to another pod; the former one loses it");
+  }
+  const Result<MountLook> look = await_session(present);
+  if (look.code() == Code::io_error) return Flaw("a mount has died; its pods must restart");
+  // A second mount would fence the other pods of a volume for one node.
+  if (look.code() == Code::unavailable && wanted.writers == Writers::any) {
+    return Flaw("a mount does not reach the cluster; new pods get another one");
+  }
+  if (look.code() == Code::timeout) return Error{Code::unavailable, trouble_of(look)};
+  DFS_CHECK(look);
+  if (!look->status.fenced.empty()) return Flaw("a mount is fenced; its pods must restart");
+  // A mount follows its directory through a rename or a removal. A new pod must not.
+  const auto mounted = read_whole_file(house_.folder_of(wanted.handle) + kFolderInode);
+  if (mounted && *mounted == std::to_string(directory)) return Flaw();
+  return Flaw("another directory has the path of a volume; its pods keep the former one");
+}
+
+Result<void> VolumeMounts::fence_former_writer(const cli::LocalMount& source,
+                                               const Publication& wanted) {
+  const Result<MountLook> look = probe_.look(source, kMountAnswers);
+  if (!look) return {Code::unavailable, trouble_of(look)};
+  if (wanted.is_given_up()) return given_up();
+  const BecomeSoleWriter request{look->status.mount};
+  const auto ask = [&](Client& client) { return ask_monitor(client, request); };
+  DFS_VALUE(const MountsFenced fenced, link_.run<MountsFenced>(ask));
+  for (const MountView& former : fenced.mounts) {
+    log_event(Level::warn, "driver", "the former writer is fenced",
+              {{"volume", wanted.handle}, {"host", former.host}});
+  }
+  return {};
+}
+
+Result<cli::LocalMount> VolumeMounts::live_mount(const Publication& wanted, Ino directory) {
+  const std::string folder = house_.folder_of(wanted.handle);
+  const std::string point = folder + kFolderMountPoint;
   if (const std::optional<cli::LocalMount> present = cli::mount_at(point)) {
-    const Result<MountLook> look = probe_.look(*present, kMountAnswers);
-    if (!look && look.code() != Code::io_error) return Error{Code::unavailable, trouble_of(look)};
-    // A mount follows its directory through a rename or a removal. A new pod must not.
-    const Result<std::string> mounted = read_whole_file(folder + kFolderInode);
-    if (look && mounted && *mounted == inode) return *present;
-    log_event(Level::error, "driver",
-              look ? "another directory has the path of a volume; its pods keep the former one"
-                   : "a mount has died; its pods must restart",
-              {{"volume", wanted.handle}});
+    DFS_VALUE(const std::string flaw, flaw_of(*present, wanted, directory));
+    if (flaw.empty()) return *present;
+    log_event(Level::error, "driver", flaw, {{"volume", wanted.handle}});
     DFS_CHECK(detach_all(point));
   }
   for (const std::string& path : {folder, point}) {
     if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST)
       return local_error("cannot make", path, errno);
   }
-  std::ofstream(folder + kFolderInode) << inode;
+  std::ofstream(folder + kFolderInode) << directory;
   DFS_VALUE(const Credentials credentials, link_.credentials());
   const Result<void> started =
       start_mount(house_, credentials, wanted.handle, wanted.options.settings);
@@ -163,7 +228,7 @@ Result<void> VolumeMounts::attach(const cli::LocalMount& source, const Publicati
     return {Code::unavailable, "the mount has just ended; the next attempt makes a new one"};
   }
   const std::lock_guard lock(targets_);
-  if (wanted.is_given_up()) return {Code::cancelled, "kubelet no longer waits for this call"};
+  if (wanted.is_given_up()) return given_up();
   DFS_CHECK(detach_all(wanted.target));  // a dead mount of this volume
   if (::mkdir(wanted.target.c_str(), 0) != 0 && errno != EEXIST) {
     return local_error("cannot make", wanted.target, errno);

@@ -12,8 +12,12 @@
 #include "cli/kube/common/mount_options.h"
 #include "cli/kube/node/mount_house.h"
 #include "cli/kube/node/mount_probe.h"
+#include "messages/doors/mounts.h"
 
 namespace dfs::kube {
+
+// Who may write to a volume beside a new pod.
+enum class Writers { any, one_node, one_pod };
 
 struct Publication {
   std::string handle;
@@ -21,6 +25,7 @@ struct Publication {
   VolumeOptions options = {};
   std::optional<gid_t> group = {};
   std::function<bool()> is_given_up;  // kubelet no longer waits, and may unpublish
+  Writers writers = Writers::any;
 };
 
 struct VolumeState {
@@ -47,7 +52,14 @@ class VolumeMounts {
  private:
   class Turn;
 
-  Result<cli::LocalMount> live_mount(const Publication& wanted);
+  Result<OpenMountReply> find_directory(const std::string& handle);
+  Result<cli::LocalMount> live_mount(const Publication& wanted, Ino directory);
+  // Why the pod needs another mount than this one. Empty: it does not.
+  Result<std::string> flaw_of(const cli::LocalMount& present, const Publication& wanted,
+                              Ino directory);
+  // Waits until the mount has a session, or is fenced. `unavailable` if it stays away.
+  Result<MountLook> await_session(const cli::LocalMount& mounted);
+  Result<void> fence_former_writer(const cli::LocalMount& source, const Publication& wanted);
   Result<void> attach(const cli::LocalMount& source, const Publication& wanted);
   void release(const std::string& folder);
 
