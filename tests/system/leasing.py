@@ -9,6 +9,7 @@ from support import check, make_bytes, wait_until, write_bytes
 ATTEMPTS = 4
 FILES_PER_DIRECTORY = 20
 HELD_BACK_S = 0.05  # kHeldBack: a commit waits so long for further attributes
+ATTRIBUTE_CHANGES = 4  # kAttributeChangesMax: so many may follow such a commit one by one
 BATCH_DELAY_S = 0.25  # kBatchDelay: write-back waits so long for further changes
 LONG_SESSIONS = "[head]\nmount-lease = 1m\n"  # so a frozen mount loses only its leases
 # git(1) makes index.lock for a status unless it is told not to.
@@ -109,17 +110,20 @@ def requests_for(mount, script):
 def check_entries(t, cluster, what, limit, units, script, *options, prepare=":", path="/"):
     """Runs the script in a new mount. $NEW is the first word of `what`.
 
-    Each unit of work may cost `limit` entries. The mount's timer may send one more in each of its
-    periods, so a slow machine cannot break the bound."""
+    Each unit of work may cost `limit` entries. If the program stalls, a timer of the mount cuts a
+    commit short. The mount counts these, so a slow machine cannot break the bound."""
     mount, name = Mount(cluster, *options, path=path), f"NEW={what.split()[0]}"
-    mount.run(f"{name}; {prepare}", seconds=600)
+    mount.run(f"{name}; {prepare}; sync {mount.directory}", seconds=600)
+    before = status_of(mount)["timed_commits"]
     entries, seconds = entries_for(mount, f"{name}; {script}")
+    timed = status_of(mount)["timed_commits"] - before
     cluster.ctl("umount", mount.directory)
-    periods = int(seconds / (BATCH_DELAY_S if "write-back" in options else HELD_BACK_S))
-    allowed = limit + periods / units
-    check(entries / units <= allowed,
-          f"{what}: {entries} entries for {units}, wanted {limit} each and {periods} by the timer")
-    t.note(f"{what}: {entries / units:.3g} of {allowed:.3g}")
+    queues = "write-back" in options
+    delay, cost = (BATCH_DELAY_S, 1) if queues else (HELD_BACK_S, ATTRIBUTE_CHANGES)
+    excused = cost * min(timed, int(seconds / delay))
+    check(entries - excused <= limit * units,
+          f"{what}: {entries} entries for {units}, wanted {limit} each and {excused} by the timer")
+    t.note(f"{what}: {entries / units:.3g} of {limit}, {timed} timed")
 
 
 def attributes_in(top):
