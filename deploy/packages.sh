@@ -37,7 +37,7 @@ deeper=(
   clang libclang-rt-dev lld lintian patch debootstrap time python3-yaml
   wget xfsprogs btrfs-progs tshark prometheus fio zsh fish default-jdk-headless
   samba samba-vfs-modules smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
-  awscli s3cmd rclone restic litmus cadaver davfs2
+  awscli s3cmd rclone restic litmus cadaver davfs2 postgresql
   socat nginx caddy user-mode-linux busybox-static nftables
 )
 

@@ -122,6 +122,14 @@ class Machine:
         """The path by which the test reaches a file of the machine."""
         return f"/proc/{self.pid}/root{path}"
 
+    @contextlib.contextmanager
+    def cut_off(self):
+        ip(f"link set port{self.pid} nomaster")
+        try:
+            yield
+        finally:
+            ip(f"link set port{self.pid} master switch")
+
     def mounts(self):
         """The source of each mount of ZDFS, by its mount point."""
         lines = map(str.split, read_bytes(f"/proc/{self.pid}/mountinfo").decode().splitlines())

@@ -19,7 +19,8 @@ def need_driver(t):
 
 
 class Outside:
-    def __init__(self, t, address=SWITCH, name="outside"):
+    def __init__(self, t, address=SWITCH, name="outside", settings=None):
+        self.settings = PATIENT | (settings or {})
         self.t, self.address, self.home, self.server = t, address, t.path(name), None
         self.environment = {"HOME": self.home, "XDG_CONFIG_HOME": self.home, "DFS_CACHE_SIZE": "0",
                             "PATH": f"{t.bin}:/usr/bin:/bin", "STATE_DIRECTORY": self.home}
@@ -33,7 +34,7 @@ class Outside:
         """`before` is a command that runs dfsd."""
         self.server = self.begin(*before, "dfsd", "server", "--data", f"{self.home}/data",
                                  "--advertise", self.address, "--host", "outside",
-                                 *(f"--{name}={value}" for name, value in PATIENT.items()))
+                                 *(f"--{name}={value}" for name, value in self.settings.items()))
 
         def is_ready():
             check(self.server.running(), f"the server has ended: {self.server.err}")
@@ -66,6 +67,10 @@ class Outside:
 
     def names_in(self, path):
         return sorted(entry["name"] for entry in self.ctl("--json", "ls", path).json)
+
+    def sessions_of(self, host):
+        listed = self.ctl("--json", "mount", "list", "--all").json
+        return [each["mount"] for each in listed if each["host"] == host]
 
     def secret(self, *flags):
         return json.loads(self.begin("zdfs-kube", "secret", *flags).finish().out)

@@ -215,7 +215,7 @@ def upgrade(t, commit, leader_first):
             restart(name)
 
     source = read_bytes(f"{ROOT}/messages/feature_levels.h").decode()
-    level = int(re.search(r"kServersLevel = (\d+)", source).group(1))
+    level = max(map(int, re.findall(r"Level = (\d+);", source)))
     wait_until(lambda: levels(cluster) == [level] * 3, f"feature level {level} on all heads")
     new_mount = Mount(cluster, token_for_others(cluster))
     loads.append(MountLoad(t, new_mount, "/new-mount"))

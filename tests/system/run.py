@@ -44,6 +44,7 @@ FILES = """
     known_heads python_pools behind_proxies shared_with_me busy_gateways
     webdav_rules zip_readers gateway_threads
     s3_effects packs_on_the_wire mount_losses mount_present_rights
+    mount_fencing mount_following kube_writers
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     cluster_settings health administration self_service
     mount_kernels mount_containers mount_shutdown
