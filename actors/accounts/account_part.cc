@@ -1,6 +1,7 @@
 #include "actors/accounts/account_part.h"
 
 #include "actors/accounts/machine/operations.h"
+#include "messages/pod_users.h"
 
 namespace dfs::lock {
 
@@ -17,6 +18,13 @@ Result<void> AccountPart::check_people_level() const {
   if (replica_.level() >= kServersLevel) return {};
   return {Code::unsupported,
           "some heads run an earlier version, which cannot do that; upgrade all heads first"};
+}
+
+bool AccountPart::is_used_by_pods() const {
+  // Older heads would give a local user the next low number.
+  if (replica_.level() <= kServersLevel) return false;
+  const auto driver = Rows(table_).get<UserRow>(keys::user(kKubernetesUser));
+  return driver && driver->has_value();
 }
 
 void AccountPart::command_failed(const char* name, const Error& error) const {

@@ -31,6 +31,8 @@ class AccountPart {
 
   // `unsupported` until all heads know ids from outside, new names and imports.
   Result<void> check_people_level() const;
+  // Whether pods use this cluster. New users then get far numbers, which no image has.
+  bool is_used_by_pods() const;
   void command_failed(const char* name, const Error& error) const;
 
   Service& service_;

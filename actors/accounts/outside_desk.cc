@@ -105,7 +105,8 @@ void OutsideDesk::admit(const Envelope& origin, const Vouched& person, const cha
   if (!person) return service_.refuse(origin, person.error());
   if (!service_.serving()) return service_.refuse(origin, service_.not_serving());
   log_gaps(bus_, *person);
-  const Person normal = normal_person(*person, source, settings_.outside);
+  Person normal = normal_person(*person, source, settings_.outside);
+  normal.far_numbers |= is_used_by_pods();
   Rows rows(table_);
   Result<AdmitUser> admission = replica_.level() >= kServersLevel ? admission_of(rows, normal)
                                                                   : admission_by_name(rows, normal);

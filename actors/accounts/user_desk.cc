@@ -44,6 +44,7 @@ Task<void> UserDesk::add_user(Envelope origin, AddUser request, std::string by) 
     command.subject = std::move(*subject);
     command.far_numbers = settings_.outside.far_numbers;
   }
+  command.far_numbers |= is_used_by_pods();
   command.role = request.role;
   command.must_change = request.must_change;
   command.uid = request.uid;
@@ -166,6 +167,7 @@ Task<void> UserDesk::sign_up(Envelope origin, SignUp request) {
     co_return;
   }
   EnrollUser command;
+  command.far_numbers = is_used_by_pods();
   command.user = normal_user(request.user);
   command.password = std::move(*hash);
   command.session = granter_.fresh_session();

@@ -45,7 +45,7 @@ struct CreateUser {
   Origin origin;
   std::string source = {};  // these three as in Person, for an outside user
   std::string subject = {};
-  bool far_numbers = false;
+  bool far_numbers = false;  // from feature level 12 on, also for a local user
   DFS_MESSAGE(CreateUser, user, password, role, must_change, uid, origin, source, subject,
               far_numbers)
 };
@@ -70,7 +70,8 @@ struct EnrollUser {
   int64_t lasts_ms = 0;
   Origin origin;
   int64_t now_ms = 0;
-  DFS_MESSAGE(EnrollUser, user, password, session, lasts_ms, origin, now_ms)
+  bool far_numbers = false;  // as in CreateUser
+  DFS_MESSAGE(EnrollUser, user, password, session, lasts_ms, origin, now_ms, far_numbers)
 };
 
 // Answered by UserReply.

@@ -122,6 +122,8 @@ Result<UserRow> store_new_user(PendingRows& rows, const std::string& name, UserR
 Result<UserRow> existing_user(PendingRows& rows, const std::string& name);
 // A number that no user and no group has had: `wanted`, or the next one for kNobodyUid.
 Result<uint32_t> unused_number(PendingRows& rows, UsersRow& all, uint32_t wanted);
+// The next such number. A far one is above those of directories and of images.
+Result<uint32_t> fresh_number(PendingRows& rows, bool far);
 Result<UserGroupRow> insert_group(PendingRows& rows, UserGroupRow group, const Origin& origin);
 // The name of a named group or of a user's private group; empty if there is none.
 Result<std::string> name_of_group(Rows& rows, uint32_t gid);

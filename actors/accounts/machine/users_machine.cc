@@ -67,6 +67,14 @@ Result<void> check_user_name(PendingRows& rows, const std::string& name, const U
   return {Code::exists, "a group has the name " + group->name + "; choose another"};
 }
 
+Result<UserRow> insert_local_user(PendingRows& rows, const std::string& name, UserRow user,
+                                  bool far) {
+  if (far && user.uid == kNobodyUid) {
+    DFS_VALUE(user.uid, fresh_number(rows, true));
+  }
+  return insert_user(rows, name, std::move(user));
+}
+
 Result<UserRow> insert_awaited_user(PendingRows& rows, const CreateUser& command) {
   UserRow user;
   user.source = command.source;
@@ -213,8 +221,9 @@ Result<UserReply> create_user(PendingRows& rows, const CreateUser& command) {
   user.role = command.role;
   user.must_change = command.must_change;
   user.password = command.password;
-  auto added = command.source.empty() ? insert_user(rows, command.user, std::move(user))
-                                      : insert_awaited_user(rows, command);
+  auto added = command.source.empty()
+                   ? insert_local_user(rows, command.user, std::move(user), command.far_numbers)
+                   : insert_awaited_user(rows, command);
   if (!added) return added.error();
   auto fields = told(command.user, command.origin);
   fields["role"] = name_of(command.role);
@@ -233,7 +242,7 @@ Result<Granted> enroll_user(PendingRows& rows, const EnrollUser& command) {
   }
   UserRow user;
   user.password = command.password;
-  auto added = insert_user(rows, command.user, std::move(user));
+  auto added = insert_local_user(rows, command.user, std::move(user), command.far_numbers);
   if (!added) return added.error();
   auto fields = told(command.user, Origin{command.user, command.origin.source});
   fields["uid"] = std::to_string(added->uid);

@@ -22,8 +22,6 @@ void note_group(PendingRows& rows, const char* topic, const UserGroupRow& group,
                 const Origin& origin, const std::string& what = {});
 
 // Numbers (outside_numbers.cc). The errors are `exists`, and say who has the number.
-// A number that no user and no group has had.
-Result<uint32_t> fresh_number(PendingRows& rows, bool far);
 // Whether a source may give this number to `group`, or with null to a user as the first group.
 Result<void> check_outside_gid(Rows& rows, uint32_t gid, const OutsideGroup* group);
 // From now on only a source gives this number.

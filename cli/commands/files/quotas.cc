@@ -4,6 +4,7 @@
 #include "cli/commands.h"
 #include "cli/parsing/rights_text.h"
 #include "cli/views/nodes_view.h"
+#include "messages/pod_users.h"
 
 namespace dfs::cli {
 
@@ -72,6 +73,10 @@ int send(Context& context, const SetQuota& request, const std::string& subject) 
   } else {
     context.print(set_text(request, subject));
   }
+  const bool limits_low_uid =
+      !request.remove && request.path.empty() && request.uid <= kImageUidMax;
+  if (limits_low_uid && !context.ticket().empty() && context.users().find(kKubernetesUser))
+    context.warn(shared_quota_warning(request.uid));
   return context.status();
 }
 
