@@ -6,6 +6,7 @@ dfs_library(dfs_kube
   common/key_folder.cc
   common/mount_options.cc
   controller/controller.cc
+  controller/reports.cc
   node/cgroups.cc
   node/group_change.cc
   node/mount_house.cc
@@ -16,6 +17,9 @@ dfs_library(dfs_kube
   node/volume_mounts.cc
   servers/founding.cc
   servers/release.cc
+  servers/renewal.cc
+  servers/rollout.cc
+  servers/secret_repair.cc
   servers/secrets.cc
   servers/server_pod.cc
   servers/shrink.cc

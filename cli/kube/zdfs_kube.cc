@@ -5,8 +5,10 @@
 #include "broker/log.h"
 #include "cli/command_line.h"
 #include "cli/kube/common/signals.h"
+#include "cli/kube/controller/reports.h"
 #include "cli/kube/csi/driver.h"
 #include "cli/kube/node/mount_start.h"
+#include "cli/kube/servers/rollout.h"
 #include "cli/kube/servers/secrets.h"
 #include "cli/kube/servers/server_pod.h"
 #include "cli/kube/servers/shrink.h"
@@ -70,6 +72,11 @@ Job add_server(CLI::App& command) {
   command.add_option("--pod", options->pod, "the name of this pod")->required();
   command.add_option("--host", options->host, "its machine; copies go to different ones")
       ->required();
+  command.add_option("--address", options->address, "its IP address, which chooses IPv4 or IPv6");
+  command.add_option("--revision", options->revision, "its label controller-revision-hash");
+  CLI::Option* const node = command.add_option("--node", options->node, "the name of its node");
+  command.add_option("--zone-label", options->zone_label, "this label of the node is the rack")
+      ->needs(node);
   command.add_option("--disk", options->disk, "where its claim is mounted")->capture_default_str();
   command.add_option("--settings-dir", options->settings, "has a file for each setting of dfsd");
   CLI::Option* const vault =
@@ -87,45 +94,77 @@ Job add_shrink(CLI::App& command) {
     Release release;
     uint32_t servers = 0;
     std::string selector;
+    uint32_t wait_seconds = 0;
   };
   const auto options = std::make_shared<Options>();
   add_release(command, options->release);
   command.add_option("--servers", options->servers, "how many stay")->required();
   command.add_option("--selector", options->selector, "the labels of their claims")->required();
-  return [options] {
-    return without_status(shrink_release(options->release, options->servers, options->selector));
+  command.add_option("--wait-seconds", options->wait_seconds,
+                     "then wait so long until a server may stop; 0: do not look");
+  return [options]() -> Result<int> {
+    DFS_CHECK(shrink_release(options->release, options->servers, options->selector));
+    if (options->wait_seconds == 0) return cli::kExitOk;
+    return without_status(await_rollout(options->release, options->servers,
+                                        std::chrono::seconds(options->wait_seconds)));
   };
 }
 
-Job add_secret(CLI::App& command) {
+// For a command that finds the cluster and the log-in as dfsctl does.
+Job with_log_in(CLI::App& command, const std::string& example,
+                const std::function<Result<void>(cli::Context&)>& work) {
   const auto context = std::make_shared<cli::Context>();
-  const auto options = std::make_shared<DriverOptions>();
-  add_root(command, options->root);
-  command.add_option("--name", options->secret.name, "of the Secret: RELEASE-driver")
-      ->capture_default_str();
   const auto settings = std::make_shared<Settings>(command);
   cli::add_global_settings(*settings, context->options);
   command.footer(
-      "It finds the cluster and your log-in as dfsctl does, and needs an administrator:\n"
-      "  zdfs-kube secret | kubectl apply -n zdfs -f -");
+      "It finds the cluster and your log-in as dfsctl does, and needs an administrator:\n  " +
+      example);
   return [=]() -> Result<int> {
     DFS_CHECK(cli::complete_client_settings(*settings));
     if (settings->print_requested()) return context->write(settings->print()) ? 0 : 1;
     DFS_CHECK(open_log({"", context->options.log_level}));
     DFS_VALUE(context->options.security, cli::client_security(context->options.security_options));
-    DFS_VALUE(const SecretData data, context->session().run<SecretData>([&](Client& client) {
-      return make_driver_secret(client, options->root, "");
-    }));
-    std::cout << secret_manifest(options->secret.name, data) << std::endl;
-    return cli::kExitOk;
+    return without_status(work(*context));
   };
+}
+
+Job add_secret(CLI::App& command) {
+  const auto options = std::make_shared<DriverOptions>();
+  add_root(command, options->root);
+  command.add_option("--name", options->secret.name, "of the Secret: RELEASE-driver")
+      ->capture_default_str();
+  const auto print = [options](cli::Context& context) -> Result<void> {
+    DFS_VALUE(const auto warnings,
+              context.session().run<std::vector<std::string>>(shared_quota_warnings));
+    SecretData data;
+    DFS_CHECK(context.session().run<void>(
+        [&](Client& client) { return fill_driver_secret(client, options->root, "", data); }));
+    for (const std::string& warning : warnings) std::cerr << "zdfs-kube: " << warning << '\n';
+    std::cout << secret_manifest(options->secret.name, data) << std::endl;
+    return {};
+  };
+  return with_log_in(command, "zdfs-kube secret | kubectl apply -n zdfs -f -", print);
+}
+
+Job add_volumes(CLI::App& command) {
+  const auto options = std::make_shared<DriverOptions>();
+  add_root(command, options->root);
+  const auto print = [options](cli::Context& context) -> Result<void> {
+    DFS_VALUE(const auto all,
+              context.session().run<std::vector<volumes::ListedVolume>>([&](Client& client) {
+                return volumes::list_volumes(client, volumes::Places(options->root));
+              }));
+    std::cout << volumes_text(all, context.json());
+    return {};
+  };
+  return with_log_in(command, "zdfs-kube volumes", print);
 }
 
 int run_kube(int argc, char** argv) {
   // The driver runs this for each new mount.
   if (argc == 5 && std::string_view(argv[1]) == kStartCommand)
     return run_mount_starter(MountHouse(argv[2]), argv[3], argv[4]);
-  CLI::App app("ZDFS in Kubernetes. You run `secret`; the Helm chart runs the other commands.",
+  CLI::App app("ZDFS in Kubernetes. You run `secret` and `volumes`; the Helm chart runs the rest.",
                "zdfs-kube");
   app.set_version_flag("--version", cli::version_text("zdfs-kube"));
   app.require_subcommand(1);
@@ -134,6 +173,7 @@ int run_kube(int argc, char** argv) {
     jobs[name] = declare(*app.add_subcommand(name, help));
   };
   add("secret", "prints the Secret that the driver needs for a cluster outside", add_secret);
+  add("volumes", "lists the directory, the claim and the use of each volume", add_volumes);
   add("node", "mounts volumes for the pods of one node",
       [](CLI::App& command) { return add_driver(command, true); });
   add("controller", "makes and removes volumes and snapshots",

@@ -28,15 +28,34 @@ Code code_of_status(long status) {
   return status == 401 || status == 403 ? Code::denied : Code::unavailable;
 }
 
-}  // namespace
+uint64_t count_of(const Value& value) {
+  uint64_t count = 0;
+  return value.as_uint(count) ? count : 0;
+}
 
-std::string secret_manifest(const std::string& name, const SecretData& data) {
+std::string core_path(const std::string& space, const std::string& rest) {
+  return "/api/v1/namespaces/" + space + rest;
+}
+
+std::string json_of_texts(const Value& texts) {
+  cli::JsonLine line;
+  for (size_t i = 0; i < texts.size(); ++i)
+    line.add(text_of(texts.key_at(i)), text_of(texts.value_at(i)));
+  return line.str();
+}
+
+std::string manifest_with(const cli::JsonLine& metadata, const SecretData& data) {
   cli::JsonLine values;
   for (const auto& [key, value] : data) values.add(key, to_base64(value));
   cli::JsonLine secret;
   secret.add("apiVersion", "v1").add("kind", "Secret");
-  secret.raw("metadata", cli::JsonLine().add("name", name).str());
-  return secret.raw("data", values.str()).str();
+  return secret.raw("metadata", metadata.str()).raw("data", values.str()).str();
+}
+
+}  // namespace
+
+std::string secret_manifest(const std::string& name, const SecretData& data) {
+  return manifest_with(cli::JsonLine().add("name", name), data);
 }
 
 Result<Api> Api::of_this_pod() {
@@ -50,7 +69,7 @@ Result<Api> Api::of_this_pod() {
   const std::string url =
       "https://" + (is_ipv6 ? "[" + std::string(host) + "]" : std::string(host)) + ":" + port;
   DFS_CHECK(lock::parse_web_address(url));
-  return Api(url + "/api/v1/namespaces/", *space);
+  return Api(url, *space);
 }
 
 Result<std::string> Api::send(const char* method, const std::string& path,
@@ -76,7 +95,7 @@ Result<std::string> Api::send(const char* method, const std::string& path,
 }
 
 Result<SecretData> Api::secret(const std::string& name) const {
-  DFS_VALUE(const std::string packed, send("GET", space_ + "/secrets/" + name));
+  DFS_VALUE(const std::string packed, send("GET", core_path(space_, "/secrets/") + name));
   DFS_VALUE(const Document secret, Document::parse(packed));
   const Value values = secret.root().find("data");
   SecretData data;
@@ -86,18 +105,25 @@ Result<SecretData> Api::secret(const std::string& name) const {
 }
 
 Result<void> Api::create_secret(const std::string& name, const SecretData& data) const {
-  DFS_CHECK(send("POST", space_ + "/secrets", secret_manifest(name, data)));
+  DFS_CHECK(send("POST", core_path(space_, "/secrets"), secret_manifest(name, data)));
   return {};
 }
 
 Result<void> Api::replace_secret(const std::string& name, const SecretData& data) const {
-  DFS_CHECK(send("PUT", space_ + "/secrets/" + name, secret_manifest(name, data)));
+  const std::string path = core_path(space_, "/secrets/") + name;
+  DFS_VALUE(const std::string packed, send("GET", path));
+  DFS_VALUE(const Document former, Document::parse(packed));
+  cli::JsonLine metadata;
+  metadata.add("name", name);
+  for (const char* kept : {"labels", "annotations"})
+    metadata.raw(kept, json_of_texts(former.root().find("metadata").find(kept)));
+  DFS_CHECK(send("PUT", path, manifest_with(metadata, data)));
   return {};
 }
 
 Result<std::vector<std::string>> Api::claims(const std::string& label_selector) const {
-  const std::string list =
-      space_ + "/persistentvolumeclaims?limit=50&labelSelector=" + lock::form_value(label_selector);
+  const std::string list = core_path(space_, "/persistentvolumeclaims?limit=50&labelSelector=") +
+                           lock::form_value(label_selector);
   std::vector<std::string> names;
   std::string next;
   do {
@@ -112,8 +138,29 @@ Result<std::vector<std::string>> Api::claims(const std::string& label_selector) 
 }
 
 Result<void> Api::delete_claim(const std::string& name) const {
-  DFS_CHECK(send("DELETE", space_ + "/persistentvolumeclaims/" + name));
+  DFS_CHECK(send("DELETE", core_path(space_, "/persistentvolumeclaims/") + name));
   return {};
+}
+
+Result<StatefulSetView> Api::stateful_set(const std::string& name) const {
+  DFS_VALUE(const std::string packed,
+            send("GET", "/apis/apps/v1/namespaces/" + space_ + "/statefulsets/" + name));
+  DFS_VALUE(const Document set, Document::parse(packed));
+  const Value metadata = set.root().find("metadata");
+  const Value status = set.root().find("status");
+  const bool is_observed =
+      count_of(metadata.find("generation")) == count_of(status.find("observedGeneration"));
+  return StatefulSetView{static_cast<uint32_t>(count_of(set.root().find("spec").find("replicas"))),
+                         is_observed ? text_of(status.find("updateRevision")) : "",
+                         !text_of(metadata.find("deletionTimestamp")).empty()};
+}
+
+Result<std::string> Api::node_label(const std::string& node, const std::string& label) const {
+  DFS_VALUE(const std::string packed, send("GET", "/api/v1/nodes/" + lock::form_value(node)));
+  DFS_VALUE(const Document found, Document::parse(packed));
+  std::string value = text_of(found.root().find("metadata").find("labels").find(label));
+  if (value.empty()) return Error{Code::not_found, "the node " + node + " has no label " + label};
+  return value;
 }
 
 Result<void> Api::warn_claim(const std::string& claim, const std::string& source,
@@ -124,7 +171,7 @@ Result<void> Api::warn_claim(const std::string& claim, const std::string& source
   const std::string name = claim.substr(slash + 1);
   const std::string place = lock::form_value(space);
   DFS_VALUE(const std::string packed,
-            send("GET", place + "/persistentvolumeclaims/" + lock::form_value(name)));
+            send("GET", core_path(place, "/persistentvolumeclaims/") + lock::form_value(name)));
   DFS_VALUE(const Document found, Document::parse(packed));
   cli::JsonLine about;
   about.add("apiVersion", "v1").add("kind", "PersistentVolumeClaim").add("namespace", space);
@@ -136,7 +183,7 @@ Result<void> Api::warn_claim(const std::string& claim, const std::string& source
   event.raw("source", cli::JsonLine().add("component", source).str());
   event.add("type", "Warning").add("reason", reason).add("message", message).add("count", 1);
   event.add("firstTimestamp", now).add("lastTimestamp", now);
-  DFS_CHECK(send("POST", place + "/events", event.str()));
+  DFS_CHECK(send("POST", core_path(place, "/events"), event.str()));
   return {};
 }
 

@@ -23,8 +23,9 @@ Error ClusterLink::with_advice(Error error) const {
         "node reaches " +
         error.cause["brokers"];
   } else if (error.code == Code::login_needed) {
-    error.text =
-        token + " is not valid; make the Secret again with zdfs-kube secret (" + error.text + ")";
+    error.text = token +
+                 " is not valid; the servers of the chart replace it; for a cluster outside, " +
+                 "make the Secret again with zdfs-kube secret (" + error.text + ")";
   } else if (error.code == Code::denied) {
     error.text = token + " is refused; make the Secret again with zdfs-kube secret, and give it " +
                  "the root of the chart (" + error.text + ")";

@@ -37,24 +37,27 @@ Result<void> publish_secrets(const Api& api, const Release& release, const Crede
   DFS_VALUE(SessionSettings settings, session_settings(own));
   Session session(std::move(settings));
   bool is_logged_in = false;
-  const auto publish = [&](const std::string& name,
-                           std::function<Task<Result<SecretData>>(Client&)> make) -> Result<void> {
+  const auto publish = [&](const std::string& name, const SecretData& data,
+                           std::function<Task<Result<void>>(Client&)> fill) -> Result<void> {
     const Result<SecretData> present = api.secret(name);
     if (present.code() != Code::not_found) return present ? Result<void>() : present.error();
     if (!std::exchange(is_logged_in, true)) {
       DFS_CHECK(session.run<void>(
           [&](Client& client) { return log_in_as_admin(client, admin[kPasswordKey]); }));
     }
-    DFS_VALUE(const SecretData data, session.run<SecretData>(std::move(make)));
+    DFS_CHECK(session.run<void>(std::move(fill)));
     return api.create_secret(name, data);
   };
-  DFS_CHECK(publish(release.admin_secret(),
-                    [&](Client& client) { return make_admin_secret(client, admin); }));
-  DFS_CHECK(publish(release.driver_secret(), [&](Client& client) {
-    return make_driver_secret(client, root, release.brokers());
+  DFS_CHECK(publish(release.admin_secret(), admin,
+                    [&](Client& client) { return fill_admin_secret(client, admin); }));
+  SecretData driver;
+  DFS_CHECK(publish(release.driver_secret(), driver, [&](Client& client) {
+    return fill_driver_secret(client, root, release.brokers(), driver);
   }));
-  return publish(release.servers_secret(),
-                 [&](Client& client) { return make_servers_secret(client, release.brokers()); });
+  SecretData servers;
+  return publish(release.servers_secret(), servers, [&](Client& client) {
+    return fill_servers_secret(client, release.brokers(), servers);
+  });
 }
 
 Result<Credentials> admin_credentials(const Api& api, const Release& release) {

@@ -23,7 +23,7 @@ std::optional<uint32_t> number_between(std::string_view text, const std::string&
 }  // namespace
 
 std::string Release::host_of(uint32_t pod) const {
-  return name + "-" + std::to_string(pod) + "." + domain;
+  return pod_name(pod) + "." + domain;
 }
 
 std::string Release::brokers() const {

@@ -13,6 +13,7 @@ inline constexpr const char* kHeadInvitationKey = "head-invitation";
 inline constexpr const char* kInvitationKey = "invitation";
 inline constexpr const char* kAdminTokenKey = "admin-token";
 inline constexpr const char* kGatewayKeyKey = "gateway-key";
+inline constexpr const char* kMetricsTokenKey = "metrics-token";
 
 struct Release {
   std::string name;    // of the StatefulSet
@@ -23,6 +24,7 @@ struct Release {
   std::string servers_secret() const { return name + "-servers"; }
   std::string kit_secret() const { return name + "-kit"; }
 
+  std::string pod_name(uint32_t pod) const { return name + "-" + std::to_string(pod); }
   std::string host_of(uint32_t pod) const;
   std::string brokers() const;  // with commas
   // The number of the pod with this name, or of its claim, or of its node.

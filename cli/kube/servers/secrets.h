@@ -1,5 +1,4 @@
 // Makes what the Secrets of a release contain. These flows need the log-in of an administrator.
-// Each call makes new tokens.
 #pragma once
 
 #include "actors/client/client.h"
@@ -7,14 +6,21 @@
 
 namespace dfs::kube {
 
-// It owns the tokens, so no person's new password ends them.
-inline constexpr const char* kServiceUser = "kubernetes";
+// The heads log in as this administrator to make new tokens. That ends all tokens of the user, so
+// it owns none.
+inline constexpr const char* kRenewingUser = "kubernetes-secrets";
 
-// Makes `root` if it is missing. Both tokens reach only that directory, and have no end. Without
-// `brokers`, the Secret names those of all heads.
-Task<Result<SecretData>> make_driver_secret(Client& client, std::string root, std::string brokers);
-Task<Result<SecretData>> make_servers_secret(Client& client, std::string brokers);
+// No one learns its random password. It succeeds if the user exists. A token is enough.
+Task<Result<void>> add_service_user(Client& client, std::string name);
+// Sets the brokers and the keys of the cluster. Without `brokers`, it names those of all heads.
+Task<Result<void>> describe_access(Client& client, std::string brokers, SecretData& data);
+
+// These two add what `data` lacks. After a failure, `data` has all that they have made.
+// This one makes `root` if it is missing. Both tokens reach only that directory, and have no end.
+Task<Result<void>> fill_driver_secret(Client& client, std::string root, std::string brokers,
+                                      SecretData& data);
+Task<Result<void>> fill_servers_secret(Client& client, std::string brokers, SecretData& data);
 // Adds the key `keys`, with the file of `dfsctl cluster save-keys`.
-Task<Result<SecretData>> make_admin_secret(Client& client, SecretData known);
+Task<Result<void>> fill_admin_secret(Client& client, SecretData& data);
 
 }  // namespace dfs::kube

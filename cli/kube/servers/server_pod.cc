@@ -10,7 +10,10 @@
 #include "broker/text_file.h"
 #include "cli/kube/common/key_folder.h"
 #include "cli/kube/common/signals.h"
+#include "cli/kube/common/trouble.h"
 #include "cli/kube/servers/founding.h"
+#include "cli/kube/servers/rollout.h"
+#include "cli/kube/servers/secret_repair.h"
 #include "cli/kube/servers/start_plan.h"
 #include "cli/kube/servers/vault_keeper.h"
 #include "cli/local/broker_doors.h"
@@ -29,6 +32,9 @@ constexpr const char* kInvitationFile = "/tmp/invitation";
 constexpr const char* kSettingsFile = "/tmp/server.conf";
 const std::string kSettingsCopy = "/tmp/settings";
 const std::string kVaultCopy = "/tmp/vault";
+
+constexpr std::chrono::seconds kChorePause(10);
+constexpr Duration kStopLasts = std::chrono::seconds(60);
 
 bool is_there(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;
@@ -62,20 +68,18 @@ class ServerPod {
       : options_(options), api_(std::move(api)), number_(number) {}
 
   Result<int> run() {
-    StartPlan plan = plan_start(look());
-    for (; plan.start == Start::wait; plan = plan_start(look())) {
-      tell_once("the server waits", plan.why + (api_trouble_.empty() ? "" : "; " + api_trouble_));
+    TroubleLog waiting("the server waits");
+    StartPlan plan = make_plan();
+    for (; plan.start == Start::wait; plan = make_plan()) {
+      waiting.tell(plan.why + (api_trouble_.empty() ? "" : "; " + api_trouble_));
       if (await_stop(std::chrono::seconds(1))) return 0;
     }
     repair_modes(data());
     ::unlink(kReadyFile);
     DFS_VALUE(const std::vector<std::string> command, prepare(plan.start));
     DFS_VALUE(const pid_t child, cli::start_program(command));
-    if (number_ == 0) std::thread([this] { do_chores(); }).detach();
-    int status = 0;
-    while (::waitpid(child, &status, WNOHANG) == 0) {
-      if (await_stop(std::chrono::seconds(60))) ::kill(child, SIGTERM);
-    }
+    if (number_ < kHeadPods) std::thread([this] { do_chores(); }).detach();
+    const int status = supervise(child);
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
   }
 
@@ -84,13 +88,54 @@ class ServerPod {
   // It exists from the decision to found until all Secrets exist. dfsd writes its welcome there.
   std::string founding_file() const { return options_.disk + "/founding"; }
 
+  // Returns the status of the child. A second signal opens the gate.
+  int supervise(pid_t child) const {
+    int status = 0;
+    const auto has_ended = [&] { return ::waitpid(child, &status, WNOHANG) != 0; };
+    do {
+      if (has_ended()) return status;
+    } while (!await_stop(std::chrono::seconds(60)));
+    StopGate gate(api_, options_.release, number_, options_.revision);
+    TroubleLog waiting("the upgrade waits");
+    for (std::string why = gate.obstacle(); !why.empty(); why = gate.obstacle()) {
+      waiting.tell(why);
+      if (await_stop(std::chrono::seconds(2))) break;
+      if (has_ended()) return status;
+    }
+    ::kill(child, SIGTERM);
+    // The grace period of the pod is as long as the gate needs it, so kubelet would kill too late.
+    for (const Instant end = steady_now() + kStopLasts; !has_ended();) {
+      if (steady_now() > end) ::kill(child, SIGKILL);
+      await_stop(std::chrono::seconds(1));
+    }
+    return status;
+  }
+
+  StartPlan make_plan() {
+    if (const Result<void> known = learn_zone(); !known)
+      return {Start::wait, "it cannot tell its zone; check zoneLabel (" + known.error().text + ")"};
+    return plan_start(look(), options_.release);
+  }
+
+  // The disk remembers the zone, so a restart needs no API.
+  Result<void> learn_zone() {
+    if (options_.zone_label.empty() || !zone_.empty()) return {};
+    const std::string file = options_.disk + "/zone";
+    const Result<std::string> label = api_.node_label(options_.node, options_.zone_label);
+    const Result<std::string> zone = label ? label : read_text_file(file, only_word);
+    if (!zone) return label.error();
+    zone_ = *zone;
+    (void)cli::write_secret_file(file, zone_ + "\n");  // a full disk must not stop the start
+    return {};
+  }
+
   StartFacts look() {
     const Release& release = options_.release;
     StartFacts facts{number_, is_there(data() + "/server/state"), is_there(founding_file()),
                      options_.restores};
     Result<SecretData> servers = api_.secret(release.servers_secret());
-    if (servers)
-      invitation_ = (*servers)[number_ < kHeadPods ? kHeadInvitationKey : kInvitationKey];
+    invitation_ =
+        servers ? (*servers)[number_ < kHeadPods ? kHeadInvitationKey : kInvitationKey] : "";
     facts.has_invitation = !invitation_.empty();
     if (facts.has_data) return facts;
     api_trouble_.clear();
@@ -102,17 +147,24 @@ class ServerPod {
     if (number_ == 0) {
       note(api_.secret(release.admin_secret()));
       note(api_.secret(release.driver_secret()));
-      std::vector<std::string> greeters;
-      for (uint32_t pod = 1; pod < kHeadPods; ++pod)
-        greeters.push_back("tcp://" + release.host_of(pod) + ":7004");
-      facts.others_answer = cli::any_accepts(greeters, std::chrono::seconds(2));
     }
+    std::vector<std::string> greeters;
+    for (uint32_t pod = 0; pod < kHeadPods; ++pod) {
+      if (pod != number_) greeters.push_back("tcp://" + release.host_of(pod) + ":7004");
+    }
+    facts.others_answer = cli::any_accepts(greeters, std::chrono::seconds(2));
     facts.knows_secrets = api_trouble_.empty();
     return facts;
   }
 
   Result<std::vector<std::string>> prepare(Start start) const {
-    DFS_VALUE(const SecretData settings, copy_keys(options_.settings, kSettingsCopy));
+    DFS_VALUE(SecretData settings, copy_keys(options_.settings, kSettingsCopy));
+    if (options_.address.find(':') != std::string::npos) {
+      settings.emplace("listen", "tcp://[::]:7000");
+      settings.emplace("console-listen", "[::]:8080");
+      settings.emplace("s3-listen", "[::]:9000");
+    }
+    if (!zone_.empty()) settings["rack"] = zone_;
     DFS_CHECK(cli::write_secret_file(kSettingsFile, settings_text(settings, kSettingsCopy)));
     std::vector<std::string> command = {"dfsd",
                                         "server",
@@ -156,24 +208,31 @@ class ServerPod {
     return {};
   }
 
-  void do_chores() {
-    while (!is_there(kReadyFile)) std::this_thread::sleep_for(std::chrono::milliseconds(200));
-    while (is_there(founding_file())) {
-      const Result<void> done = finish_founding();
-      if (done) break;
-      tell_once("the Secrets are not made yet", done.error().text);
-      std::this_thread::sleep_for(std::chrono::seconds(2));
+  // Only one head repairs the Secrets. Two would end each other's log-ins.
+  bool is_first_that_serves() const {
+    for (uint32_t pod = 0; pod < number_; ++pod) {
+      if (is_serving(options_.release, pod)) return false;
     }
-    if (options_.vault.empty()) return;
-    for (VaultKeeper keeper(api_, options_.release, options_.vault);;) {
-      const Result<void> followed = keeper.follow();
-      if (!followed) tell_once("the vault is not as its Secret says", followed.error().text);
-      std::this_thread::sleep_for(std::chrono::seconds(10));
-    }
+    return true;
   }
 
-  void tell_once(const char* what, const std::string& why) {
-    if (std::exchange(told_, why) != why) log_event(Level::warn, "server", what, {{"why", why}});
+  void do_chores() const {
+    while (!is_there(kReadyFile)) std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    for (TroubleLog founding("the Secrets are not made yet"); is_there(founding_file());) {
+      const Result<void> done = finish_founding();
+      if (done) break;
+      founding.tell_of(done);
+      std::this_thread::sleep_for(std::chrono::seconds(2));
+    }
+    SecretRepair repair(api_, options_.release, options_.root, data() + "/keys");
+    VaultKeeper keeper(api_, options_.release, options_.vault);
+    TroubleLog secrets("the server cannot check or renew the Secrets");
+    TroubleLog vault("the vault is not as its Secret says");
+    while (true) {
+      if (is_first_that_serves()) secrets.tell_of(repair.run());
+      if (number_ == 0 && !options_.vault.empty()) vault.tell_of(keeper.follow());
+      std::this_thread::sleep_for(kChorePause);
+    }
   }
 
   const ServerPodOptions options_;
@@ -181,7 +240,7 @@ class ServerPod {
   const uint32_t number_;
   std::string invitation_;
   std::string api_trouble_;
-  std::string told_;
+  std::string zone_;
 };
 
 }  // namespace

@@ -11,7 +11,11 @@ namespace dfs::kube {
 struct ServerPodOptions {
   Release release;
   std::string pod;
-  std::string host;  // the machine, for the placement of copies
+  std::string host;      // the machine, for the placement of copies
+  std::string address;   // of the pod; kubelet sends its probes there
+  std::string revision;  // of the pod, as its StatefulSet names it
+  std::string node;
+  std::string zone_label;  // that label of the node is the rack; empty: none
   std::string root;
   std::string disk = "/var/lib/zdfs";
   std::string settings;  // the folders with these keys; empty: none

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "cli/kube/servers/release.h"
+
 namespace dfs::kube {
 
 struct StartFacts {
@@ -25,6 +27,6 @@ struct StartPlan {
   std::string why = {};  // it waits
 };
 
-StartPlan plan_start(const StartFacts& facts);
+StartPlan plan_start(const StartFacts& facts, const Release& release);
 
 }  // namespace dfs::kube

@@ -34,7 +34,10 @@ Result<AddVault> vault_request(SecretData given) {
 
 Result<void> VaultKeeper::follow() {
   DFS_VALUE(SecretData given, read_key_folder(folder_));
-  if (given == applied_ && !given.empty()) return {};
+  const std::string name = release_.kit_secret();
+  Result<SecretData> stored = api_.secret(name);
+  if (!stored && stored.code() != Code::not_found) return stored.error();
+  if (stored && given == applied_ && !given.empty()) return {};
   DFS_VALUE(const AddVault request, vault_request(given));
   DFS_VALUE(const Credentials admin, admin_credentials(api_, release_));
   DFS_VALUE(SessionSettings settings, session_settings(admin));
@@ -42,10 +45,7 @@ Result<void> VaultKeeper::follow() {
   DFS_VALUE(const VaultKit kit,
             session.run<VaultKit>([&](Client& client) { return try_vault(client, request); }));
 
-  const std::string name = release_.kit_secret();
   const std::string passphrase = given.at("passphrase");
-  Result<SecretData> stored = api_.secret(name);
-  if (!stored && stored.code() != Code::not_found) return stored.error();
   if (stored && !is_kit_like((*stored)["kit"], kit)) {
     return {Code::exists, "the Secret " + name +
                               " has the kit of another vault; save it elsewhere, and delete it"};

@@ -13,7 +13,8 @@ class VaultKeeper {
   VaultKeeper(Api api, Release release, std::string folder)
       : api_(std::move(api)), release_(std::move(release)), folder_(std::move(folder)) {}
 
-  // It asks the cluster only if the files differ from those of its last success.
+  // It asks the cluster only if the files differ from those of its last success, or if the kit is
+  // lost.
   Result<void> follow();
 
  private:

@@ -14,7 +14,7 @@ TEST_SUITE("kube") {
       const StartFacts facts{bits & 1, bit(1), bit(2), bit(3), bit(4), bit(5), bit(6), bit(7)};
       if (facts.has_invitation && !facts.has_any_secret) continue;
       CAPTURE(bits);
-      const StartPlan plan = plan_start(facts);
+      const StartPlan plan = plan_start(facts, {"a", "a.ns.svc"});
       const bool is_first =
           facts.pod == 0 && facts.knows_secrets && !facts.others_answer && !facts.has_any_secret;
       CHECK(plan.why.empty() == (plan.start != Start::wait));
@@ -25,7 +25,11 @@ TEST_SUITE("kube") {
       }
       CHECK((plan.start == Start::found) == (is_first && !facts.restores));
       CHECK((plan.start == Start::restore) == (is_first && facts.restores));
-      if (plan.start == Start::join) CHECK(facts.has_invitation);
+      CHECK((plan.start == Start::join) ==
+            (facts.knows_secrets && facts.has_invitation && facts.others_answer));
+      const bool is_left_over =
+          facts.pod == 0 && facts.knows_secrets && !facts.others_answer && facts.has_any_secret;
+      CHECK(plan.why.ends_with("delete secret a-admin a-driver a-servers") == is_left_over);
     }
   }
 
