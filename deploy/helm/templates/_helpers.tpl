@@ -1,3 +1,8 @@
+{{/*
+With --reuse-values, helm takes the defaults of the former chart. So the templates must work without
+each value that an earlier release lacks.
+*/}}
+
 {{/* The labels that select the pods of one part. It takes (list . "PART"). */}}
 {{- define "zdfs.labels" -}}
 app.kubernetes.io/name: zdfs
@@ -29,6 +34,15 @@ imagePullSecrets:
 {{- end }}
 nodeSelector: {{ (last .).nodeSelector | toJson }}
 tolerations: {{ (last .).tolerations | toJson }}
+{{- end }}
+
+{{/* Spreads the pods of a part where that is possible. It takes (list . "PART" LABEL). */}}
+{{- define "zdfs.spread" -}}
+- topologyKey: {{ last . | quote }}
+  maxSkew: 1
+  whenUnsatisfiable: ScheduleAnyway
+  labelSelector:
+    matchLabels: {{- include "zdfs.labels" (initial .) | nindent 6 }}
 {{- end }}
 
 {{- define "zdfs.user" -}}

@@ -13,8 +13,8 @@ apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
   name: {{ quote .name }}
-  annotations:
-    storageclass.kubernetes.io/is-default-class: {{ .default | quote }}
+  {{- $own := dict "storageclass.kubernetes.io/is-default-class" (toString .default) }}
+  annotations: {{ .annotations | default dict | merge $own | toJson }}
 provisioner: {{ quote $.Values.driver }}
 allowVolumeExpansion: true
 reclaimPolicy: {{ .reclaimPolicy }}

@@ -57,6 +57,7 @@ spec:
   template:
     metadata:
       labels: {{- include "zdfs.labels" (list . "controller") | nindent 8 }}
+      annotations: {{ .Values.controller.podAnnotations | default dict | toJson }}
     spec:
       {{- include "zdfs.pod" (list . .Values.controller) | nindent 6 }}
       serviceAccountName: {{ $name }}

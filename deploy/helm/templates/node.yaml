@@ -1,3 +1,17 @@
+{{- if hasPrefix "system-" (.Values.node.priorityClassName | default "") }}
+# GKE admits pods of a system class only in a namespace that has a quota for them.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: {{ .Release.Name }}-node
+  namespace: {{ .Release.Namespace | quote }}
+spec:
+  hard: {pods: 1M}
+  scopeSelector:
+    matchExpressions:
+      - {scopeName: PriorityClass, operator: In, values: [{{ .Values.node.priorityClassName }}]}
+---
+{{- end }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -9,6 +23,7 @@ spec:
   template:
     metadata:
       labels: {{- include "zdfs.labels" (list . "node") | nindent 8 }}
+      annotations: {{ .Values.node.podAnnotations | default dict | toJson }}
     spec:
       {{- include "zdfs.pod" (list . .Values.node) | nindent 6 }}
       priorityClassName: {{ .Values.node.priorityClassName | quote }}

@@ -2,9 +2,10 @@
 - {apiGroups: [""], resources: [secrets], verbs: [create]}
 - apiGroups: [""]
   resources: [secrets]
-  resourceNames: [{{ . }}-admin, {{ . }}-driver, {{ . }}-servers]
-  verbs: [get]
-- {apiGroups: [""], resources: [secrets], resourceNames: [{{ . }}-kit], verbs: [get, update]}
+  resourceNames: [{{ . }}-driver, {{ . }}-kit, {{ . }}-servers]
+  verbs: [get, update]
+- {apiGroups: [""], resources: [secrets], resourceNames: [{{ . }}-admin], verbs: [get]}
+- {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ quote . }}], verbs: [get]}
 {{- end }}
 
 {{- if .Values.servers }}
@@ -22,6 +23,21 @@
 {{- fail "vault.restore needs vault.secret" }}
 {{- end }}
 {{ include "zdfs.account" (list . "server" (include "zdfs.serverRules" $name) dict) }}
+{{- if .Values.zoneLabel }}
+{{- $zones := printf "%s-zones" .Values.driver }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: {{ $zones }}}
+rules: [{apiGroups: [""], resources: [nodes], verbs: [get]}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: {{ $zones }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $zones }}}
+subjects:
+  - {kind: ServiceAccount, name: {{ $name }}-server, namespace: {{ .Release.Namespace | quote }}}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -71,21 +87,42 @@ spec:
   template:
     metadata:
       labels: {{- include "zdfs.labels" (list . "server") | nindent 8 }}
-      annotations:
-        # New settings restart the servers, one by one.
-        checksum/settings: {{ toJson $server.settings | sha256sum | quote }}
+      # New settings restart the servers, one by one.
+      {{- $own := dict "checksum/settings" (toJson $server.settings | sha256sum) }}
+      annotations: {{ $server.podAnnotations | default dict | merge $own | toJson }}
     spec:
       {{- include "zdfs.pod" (list . $server) | nindent 6 }}
       serviceAccountName: {{ $name }}-server
       securityContext: {{- include "zdfs.user" . | nindent 8 }}
-      terminationGracePeriodSeconds: 60
-      {{- if $server.spread }}
+      # In an upgrade, a deleted pod serves until all others are ready. Else it ends within 60 s.
+      terminationGracePeriodSeconds: 604800
+      {{- with .Values.zoneLabel }}
+      topologySpreadConstraints:
+        {{- include "zdfs.spread" (list $ "server" .) | nindent 8 }}
+      {{- end }}
+      {{- if or $server.spread .Values.zoneLabel }}
       affinity:
         podAntiAffinity:
+          {{- if $server.spread }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {{- include "zdfs.labels" (list . "server") | nindent 18 }}
+          {{- end }}
+          {{- with .Values.zoneLabel }}
+          # A strict rule for the heads could keep one of them from the zone of its disk.
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: {{ quote . }}
+                labelSelector:
+                  matchLabels: {{- include "zdfs.labels" (list $ "server") | nindent 20 }}
+                  matchExpressions:
+                    - {key: apps.kubernetes.io/pod-index, operator: In, values: ["0", "1", "2"]}
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms: [{matchExpressions: [{key: {{ quote . }}, operator: Exists}]}]
+          {{- end }}
       {{- end }}
       containers:
         - name: server
@@ -98,6 +135,13 @@ spec:
             - --root={{ .Values.root }}
             - --pod=$(POD)
             - --host=$({{ ternary "NODE" "POD" $server.spread }})
+            - --address=$(POD_IP)
+            - --revision
+            - $(REVISION)
+            {{- with .Values.zoneLabel }}
+            - --node=$(NODE)
+            - --zone-label={{ . }}
+            {{- end }}
             - --settings-dir=/etc/zdfs-kube/settings
             {{- if .Values.vault.secret }}
             - --vault-dir=/etc/zdfs-kube/vault
@@ -108,11 +152,18 @@ spec:
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - name: REVISION
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['controller-revision-hash']"}}
             - {name: HOME, value: /tmp}
           ports: [{name: console, containerPort: 8080}]
           # A server may wait for its Secret, or load a vault, for any time.
           startupProbe: {tcpSocket: {port: 7004}, periodSeconds: 2, failureThreshold: 1000000}
-          livenessProbe: {tcpSocket: {port: 7004}, timeoutSeconds: 5, failureThreshold: 12}
+          livenessProbe:
+            tcpSocket: {port: 7004}
+            timeoutSeconds: 5
+            failureThreshold: 12
+            terminationGracePeriodSeconds: 60
           # Ready means that the next server may stop.
           readinessProbe:
             httpGet: {path: /health/settled, port: console}

@@ -1,10 +1,11 @@
 {{- /*
-Does nothing unless servers leave. An installation may find the claims of an earlier one, so the
-account is a hook too.
+Removes the servers that leave, and waits until a server may stop. An installation may find the
+claims of an earlier one, so the account is a hook too.
 */}}
 {{- define "zdfs.shrinkRules" -}}
 - {apiGroups: [""], resources: [secrets], resourceNames: [{{ . }}-servers], verbs: [get]}
 - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, delete]}
+- {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ quote . }}], verbs: [get]}
 {{- end }}
 
 {{- if .Values.servers }}
@@ -28,6 +29,7 @@ spec:
   template:
     metadata:
       labels: {{- include "zdfs.labels" (list . "shrink") | nindent 8 }}
+      annotations: {{ .Values.controller.podAnnotations | default dict | toJson }}
     spec:
       {{- include "zdfs.pod" (list . .Values.controller) | nindent 6 }}
       restartPolicy: Never
@@ -42,6 +44,7 @@ spec:
             - --release={{ $name }}
             - --domain={{ include "zdfs.domain" . }}
             - --servers={{ .Values.servers }}
+            - --wait-seconds={{ dig "upgradeWaitSeconds" 240 .Values.server | int }}
             - --selector=app.kubernetes.io/instance={{ $name }},app.kubernetes.io/component=server
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts: [{name: tmp, mountPath: /tmp}]
