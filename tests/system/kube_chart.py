@@ -7,7 +7,7 @@ import zlib
 from kube_csi import protocol_files
 from kube_lab import TOOLS, need_kubernetes
 from kube_stage import CHART
-from support import check, check_equal, test
+from support import MANUAL, check, check_equal, read_bytes, test, write_bytes
 
 
 def render(t, *flags, release="zdfs"):
@@ -30,7 +30,7 @@ def the_chart_gives_the_same_text_each_time_and_refuses_wrong_values(t):
     check_equal(whole["StatefulSet", "zdfs"]["spec"]["replicas"], 3, "servers")
     check_equal({kind for kind, _ in alone},
                 {"CSIDriver", "StorageClass", "DaemonSet", "Deployment", "ServiceAccount",
-                 "ClusterRole", "ClusterRoleBinding"}, "the driver alone")
+                 "ClusterRole", "ClusterRoleBinding", "ResourceQuota"}, "the driver alone")
     for flags, wanted in (((), False), (("--api-versions", "snapshot.storage.k8s.io/v1"), True)):
         check_equal("csi-snapshotter" in render(t, *flags).stdout, wanted, "the snapshotter")
     second = objects_in(render(t, "--set", "driver=b.csi,root=/b,storageClass.name=b", release="b"))
@@ -43,10 +43,60 @@ def the_chart_gives_the_same_text_each_time_and_refuses_wrong_values(t):
     for values, words in (("servers=2", "servers"), ("server=3", "server"), ("severs=3", "severs"),
                           ("root=relative", "root"), ("root=/a/..", "root"),
                           ("server.size=1Gi", "size"), ("vault.restore=true", "needs vault.secret"),
+                          ("servers=0,ingress.s3Host=a", "needs the gateways"),
+                          ("servers=0,serviceMonitor.enabled=true", "needs the gateways"),
+                          ("ingress.s3Host=a,ingress.consoleHost=a", "must differ"),
+                          ("serviceMonitor.enabled=true,gateway.tlsSecret=a", "serverName"),
+                          ("node.podAnnotations.a=1", "podAnnotations"),
                           ("server.storageClass=zdfs", "another class"),
                           ("storageClass.default=true", "another class")):
         done = render(t, "--set", values)
         check(done.returncode != 0 and words in done.stderr, f"{values}: {done.stderr}")
+
+
+@test
+def the_chart_keeps_a_client_with_one_gateway_and_has_the_quota_that_gke_demands(t):
+    usual = objects_in(render(t))
+    check_equal(usual["Service", "zdfs-gateway"]["spec"]["sessionAffinity"], "ClientIP", "affinity")
+    scope, = usual["ResourceQuota", "zdfs-node"]["spec"]["scopeSelector"]["matchExpressions"]
+    pod = usual["DaemonSet", "zdfs-node"]["spec"]["template"]["spec"]
+    check_equal(scope["values"], [pod["priorityClassName"]], "the class of the quota")
+    check(("ResourceQuota", "zdfs-node") not in objects_in(
+        render(t, "--set", "node.priorityClassName=own")), "a quota for another class")
+    # helm upgrade --reuse-values from release 0.4.0 has none of these.
+    absent = """zoneLabel ingress serviceMonitor storageClass.annotations server.upgradeWaitSeconds
+        gateway.sessionAffinity gateway.serviceAnnotations gateway.externalTrafficPolicy
+        server.podAnnotations gateway.podAnnotations controller.podAnnotations node.podAnnotations
+        """.split()
+    check_equal(objects_in(render(t, *(f"--set={name}=null" for name in absent))), usual, "objects")
+
+
+@test
+def the_chart_has_values_for_an_ingress_metrics_zones_and_annotations(t):
+    parts = {"server": ("StatefulSet", "zdfs"), "gateway": ("Deployment", "zdfs-gateway"),
+             "controller": ("Deployment", "zdfs-controller"), "node": ("DaemonSet", "zdfs-node")}
+    page = read_bytes(f"{MANUAL}/operate/kubernetes.md")
+    values = re.search(rb"<!-- tested: values -->\n\n```yaml\n(.*?)```", page, re.S)[1]
+    made = objects_in(render(
+        t, "-f", write_bytes(t.path("values.yaml"), values),
+        "--set=ingress.annotations.a=b,gateway.serviceAnnotations.a=b,storageClass.annotations.a=b",
+        *(f"--set={part}.podAnnotations.a={part}" for part in parts)))
+    ingress, service, monitor = (made[kind, "zdfs-gateway"]
+                                 for kind in ("Ingress", "Service", "ServiceMonitor"))
+    for each in (ingress, service, made["StorageClass", "zdfs"]):
+        check_equal(each["metadata"]["annotations"]["a"], "b", each["kind"])
+    for part, key in parts.items():
+        pod = made[key]["spec"]["template"]
+        check_equal(pod["metadata"]["annotations"]["a"], part, "the annotation")
+        check_equal("kubernetes.io/zone" in str(pod["spec"].get("topologySpreadConstraints")),
+                    part in ("server", "gateway"), f"zones for {part}")
+    ports = {rule["host"]: rule["http"]["paths"][0]["backend"]["service"]["port"]["name"]
+             for rule in ingress["spec"]["rules"]}
+    check_equal(ports, {"files.example.org": "console", "s3.example.org": "s3"}, "the hosts")
+    check_equal(ingress["spec"]["tls"][0]["hosts"], list(ports), "the hosts with TLS")
+    labels = service["metadata"]["labels"]
+    check_equal(monitor["spec"]["selector"]["matchLabels"], labels, "what Prometheus looks for")
+    check_equal(labels[monitor["spec"]["jobLabel"]], "zdfs", "the job")
 
 
 def numbers_in(messages, prefix=""):

@@ -196,6 +196,42 @@ def servers_restart_with_open_modes_lose_a_disk_and_become_five_and_three(t):
         writers.finish()
 
 
+@test
+def kubernetes_restarts_no_second_server_and_all_pods_follow_renewed_secrets(t):
+    def in_zones(owner):
+        stage = Servers(owner)
+        for node in stage.nodes:
+            stage.kubectl("label", "node", node.name, f"zone=zone-of-{node.name}")
+        stage.helm("install", zoneLabel="zone", ingress={"s3Host": "s3.test"})
+        return stage
+
+    with on_stage(t, in_zones) as stage:
+        stage.wait_driver()
+        stage.wait_whole()
+        writers = Writers(stage, stage.claim())
+        stage.kubectl("cordon", stage.node_of(0).name)
+        stage.remove("zdfs-0")
+        stage.helm("upgrade", wanted=1, server={"upgradeWaitSeconds": 1})
+        check("zdfs-0 does not answer" in stage.log_of(*stage.pods_of("shrink")), "the refusal")
+        stage.kubectl("rollout", "restart", "statefulset/zdfs")
+        stage.wait(lambda: "zdfs-2 must not stop" in stage.log_of("zdfs-2"), "a server that stays")
+        writers.go_on()
+        stage.kubectl("uncordon", stage.node_of(0).name)
+        stage.wait(lambda: stage.api.get("pods", "zdfs-0")["spec"].get("nodeName"), "its node",
+                   2 * PATIENCE)  # the scheduler may look again only after five minutes
+        stage.kubectl("rollout", "status", "statefulset/zdfs")
+        stage.wait_whole()
+        writers.finish()
+
+        pod = stage.running(stage.pod(writers.claim))
+        stage.ctl("cluster", "rotate-keys", "--at-once")
+        stage.wait(lambda: all(
+            is_running(each) and each["status"]["containerStatuses"][0]["restartCount"]
+            for each in stage.pods_of("gateway").values()), "gateways with the new key")
+        stage.wait(lambda: stage.sh(pod, "echo a >/data/new", wanted=None).code == 0, "a write")
+        stage.sh(stage.running(stage.pod(stage.claim())), "touch /data/file")
+
+
 POSTGRES = """export PATH={tools}/bin:$PATH PGDATA=/data/db PGHOST=/dev/shm
 [ -e $PGDATA ] || initdb --data-checksums || exit 1
 exec postgres -c listen_addresses= -c unix_socket_directories=/dev/shm"""
@@ -288,6 +324,8 @@ def log_ins_and_a_vault_come_from_secrets_and_the_cluster_comes_back_from_there(
         pod = stage.running(stage.pod(claim))
         stage.sh(pod, "head -c 3M /dev/urandom >/data/file && cd /data && md5sum file >sum")
         stage.remove(pod)
+        stage.secret("zdfs-kit")
+        stage.api.delete("secrets", "zdfs-kit")  # server 0 makes it again
         kit, password = stage.secret("zdfs-kit")["kit"], stage.secret("zdfs-admin")["password"]
         stage.wait(lambda: stage.ctl("vault", "status", "--wait", wanted=None).code == 0, "a point")
 
