@@ -177,7 +177,8 @@ class Lab:
             self.begin("kube-controller-manager", *common, "--kube-api-qps=200",
                        f"--root-ca-file={self.t.path('api.crt')}",
                        "--pvclaimbinder-sync-period=5s"),
-            self.begin("kube-scheduler", *common),
+            # It may miss that a pod fits now, and would look again only after five minutes.
+            self.begin("kube-scheduler", *common, "--pod-max-in-unschedulable-pods-duration=5s"),
             self.begin("coredns", "-conf", write_bytes(self.t.path("Corefile"), names.encode()))]
         if REAL_SIDECARS:
             self.kubectl("create", "-f", f"{REAL_SIDECARS}/crds")

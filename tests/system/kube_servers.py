@@ -217,8 +217,6 @@ def kubernetes_restarts_no_second_server_and_all_pods_follow_renewed_secrets(t):
         stage.wait(lambda: "zdfs-2 must not stop" in stage.log_of("zdfs-2"), "a server that stays")
         writers.go_on()
         stage.kubectl("uncordon", stage.node_of(0).name)
-        stage.wait(lambda: stage.api.get("pods", "zdfs-0")["spec"].get("nodeName"), "its node",
-                   2 * PATIENCE)  # the scheduler may look again only after five minutes
         stage.kubectl("rollout", "status", "statefulset/zdfs")
         stage.wait_whole()
         writers.finish()
