@@ -29,7 +29,7 @@ inline constexpr uint32_t kCodesLevel = 10;
 // tags and grants that end with their content, wrapped keys of packs, and stored settings.
 inline constexpr uint32_t kServersLevel = 11;
 
-// These programs: inodes know their last writer, and the heads fence mounts.
+// These programs: the last writer of inodes, fences, whole moments, and far uids beside pods.
 inline constexpr uint32_t kFencingLevel = 12;
 
 inline constexpr uint32_t kFeatureLevel = kFencingLevel;

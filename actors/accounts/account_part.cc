@@ -22,7 +22,7 @@ Result<void> AccountPart::check_people_level() const {
 
 bool AccountPart::is_used_by_pods() const {
   // Older heads would give a local user the next low number.
-  if (replica_.level() <= kServersLevel) return false;
+  if (replica_.level() < kFencingLevel) return false;
   const auto driver = Rows(table_).get<UserRow>(keys::user(kKubernetesUser));
   return driver && driver->has_value();
 }
