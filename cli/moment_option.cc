@@ -1,6 +1,7 @@
 // --at, and what it means where a snapshot has the name of a moment.
 #include <CLI/CLI.hpp>
 
+#include "actors/client/trees/steady_moment.h"
 #include "cli/commands.h"
 #include "cli/parsing/arguments.h"
 #include "cli/parsing/moment.h"
@@ -62,6 +63,11 @@ Result<void> settle_moments(Context& context) {
       context.say(begin + "moment; the snapshot of that name has nothing at this path");
     }
   }
+  // A stale read needs no leader, and a mount does this itself.
+  if (context.at.is_now() || context.stale || context.command == "mount") return {};
+  DFS_VALUE(context.at, context.session().run<Moment>([&](Client& client) {
+    return steady_moment_if_possible(client, context.at);
+  }));
   return {};
 }
 

@@ -112,6 +112,7 @@ dfs_library(dfs_client
   trees/restore.cc
   trees/sharing.cc
   trees/target.cc
+  trees/steady_moment.cc
   trees/trash.cc
   trees/tree_walk.cc
   trees/zip_archive.cc

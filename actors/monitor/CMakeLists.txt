@@ -168,6 +168,7 @@ dfs_library(dfs_monitor
   mounts/read_slices.cc
   mounts/renamed_users.cc
   mounts/streams.cc
+  mounts/whole_moments.cc
   moves/move_objects.cc
   moves/move_orders.cc
   moves/move_queue.cc
@@ -267,4 +268,5 @@ target_link_libraries(dfs_monitor
   PRIVATE dfs_client dfs_join_token)
 dfs_part(dfs_monitor cold OPTIONS ${DFS_COLD} SOURCES
   administration.cc archive_requests.cc head_requests.cc maintenance_requests.cc server_requests.cc
-  status.cc vault_requests.cc health/ jobs/ moves/ recovery/ settings/ vault/)
+  status.cc vault_requests.cc health/ jobs/ mounts/whole_moments.cc moves/ recovery/ settings/
+  vault/)

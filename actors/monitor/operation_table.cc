@@ -21,6 +21,7 @@
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/mount_fences.h"
 #include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/mounts/whole_moments.h"
 #include "actors/monitor/moves/operations.h"
 #include "actors/monitor/packing/operations.h"
 #include "actors/monitor/recovery/operations.h"
@@ -239,6 +240,8 @@ constexpr OperationRow kRows[] = {
     change<BecomeSoleWriter, become_sole_writer, kFencingLevel>(Access::users),
 
     // The past in a mount.
+    question<CheckMoment, &TableQuestions::check_moment>(Access::users, kSparesLeases),
+    change<FinishAllVersions, finish_versions, kWholeMomentsLevel>(Access::users),
     question<OpenPast, &TableQuestions::open_past>(Access::users, kSparesLeases),
     question<FindSnapshots, &TableQuestions::find_snapshots>(Access::users, kSparesLeases),
     question<LookUpPast, &TableQuestions::look_up_past>(Access::users, kSparesLeases),

@@ -8,6 +8,7 @@
 #include "actors/monitor/history/operations.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/past_reads.h"
+#include "actors/monitor/mounts/whole_moments.h"
 #include "actors/monitor/rows/past_rows.h"
 #include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/operations.h"
@@ -89,9 +90,18 @@ Result<SmallFileList> TableQuestions::read_small_files(Rows& rows, const ReadSma
   return list;
 }
 
+Result<MomentChecked> TableQuestions::check_moment(Rows& rows, const CheckMoment& request,
+                                                   const Requester& who) {
+  if (replica_.level() < kWholeMomentsLevel) return MomentChecked();
+  return dfs::check_moment(rows, request, {replica_.applied(), replica_.time_ms()}, who);
+}
+
 Result<PastOpened> TableQuestions::open_past(Rows& rows, const OpenPast& request,
                                              const Requester& who) {
-  return PastReads(rows, replica_.applied(), who).open(request, replica_.logged_ms());
+  PastReads past(rows, replica_.applied(), who);
+  DFS_VALUE(PastOpened reply, past.open(request, replica_.logged_ms()));
+  reply.opened.level = replica_.level();
+  return reply;
 }
 
 Result<SnapshotsFound> TableQuestions::find_snapshots(Rows& rows, const FindSnapshots& request,

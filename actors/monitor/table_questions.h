@@ -10,6 +10,7 @@
 #include "messages/doors/activity.h"
 #include "messages/doors/bucket_owners.h"
 #include "messages/doors/key_events.h"
+#include "messages/doors/moments.h"
 #include "messages/doors/past.h"
 #include "messages/events.h"
 #include "messages/links.h"
@@ -39,6 +40,7 @@ class TableQuestions {
   Result<SliceList> read_slices(Rows& rows, const ReadSlices& request, const Requester& who);
   Result<SmallFileList> read_small_files(Rows& rows, const ReadSmallFiles& request,
                                          const Requester& who);
+  Result<MomentChecked> check_moment(Rows& rows, const CheckMoment& request, const Requester& who);
   Result<PastOpened> open_past(Rows& rows, const OpenPast& request, const Requester& who);
   Result<SnapshotsFound> find_snapshots(Rows& rows, const FindSnapshots& request,
                                         const Requester& who);

@@ -4,8 +4,10 @@
 #include <unistd.h>
 
 #include "actors/client/ask.h"
+#include "actors/client/trees/steady_moment.h"
 #include "actors/mount/snapshot_names.h"
 #include "actors/mount/xattrs.h"
+#include "messages/doors/moments.h"
 
 namespace dfs::mount {
 
@@ -24,14 +26,16 @@ Task<Result<typename R::Reply>> PastTree::ask(R request) {
 }
 
 Task<Result<void>> PastTree::start() {
-  const OpenPast request{common_.settings.path, common_.settings.at};
+  DFS_AWAIT_VALUE(const Moment at, steady_moment(common_.client, common_.settings.at));
+  const OpenPast request{common_.settings.path, at};
   Result<PastOpened> past = DFS_AWAIT(ask_monitor(common_.client, request));
   if (past.code() == Code::unsupported) {
     past.error().text = "the heads are too old to mount the past; upgrade all heads first";
   }
   if (!past) co_return past.error();
-  const PastView view{
-      0, 0, past->at, past->path, past->opened.root.ino, !request.at.snapshot.empty()};
+  DFS_AWAIT_OK(check_whole_moment(common_.client, at, past->path));
+  const bool is_steady = !at.snapshot.empty() || past->opened.level >= kWholeMomentsLevel;
+  const PastView view{0, 0, past->at, past->path, past->opened.root.ino, is_steady};
   whole_ = {view, common_.session.notebook.write(view)};
   common_.session.open_without_session(std::move(past->opened));
   co_return Result<void>();

@@ -39,6 +39,7 @@
 #include "messages/doors/found_packs.h"
 #include "messages/doors/joined.h"
 #include "messages/doors/key_events.h"
+#include "messages/doors/moments.h"
 #include "messages/doors/mounts.h"
 #include "messages/doors/packs.h"
 #include "messages/doors/past.h"

@@ -69,6 +69,7 @@ TEST_SUITE("messages") {
     CHECK(reason<GetXattrs>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<CreateSnapshot>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<SetSnapshotSchedule>([](auto& m) { m.path = "/.."; }) == why);
+    CHECK(reason<CheckMoment>([](auto& m) { m.top = "/.."; }) == why);
     CHECK(reason<OpenPast>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<LookUpPast>([](auto& m) { m.place.top = "/.."; }) == why);
     CHECK(reason<SetQuota>([](auto& m) { m.path = "/.."; }) == why);

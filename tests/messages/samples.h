@@ -50,6 +50,9 @@ inline void give_special_values(MaintainNode& request) {
 inline void give_special_values(RemoveJoinToken& request) {
   request.hash = "3f9c01aa42b7";
 }
+inline void give_special_values(CheckMoment& request) {
+  request.top = "/photos";
+}
 inline void give_special_values(PastPlace& place) {
   place.at = {4711};
   place.top = "/photos";

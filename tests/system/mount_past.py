@@ -1,17 +1,19 @@
 """The past in a mount: the hidden .snapshots, and `mount --at`. Schedules of snapshots."""
 import errno
 import os
+import re
 import shutil
 import signal
 
 from marks import keeps_history, shows
-from mounting import Mount, as_user, fails_with, need_fuse, token_for_others
+from mounting import Mount, as_user, fails_with, need_fuse, opened, token_for_others
 from people import add_user, administrator
 from python_package import client_of
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
 
 ADA = 1000
+CONFLICT = 1  # the status of dfsctl
 MANY = 1100  # more than one page of a listing
 TREE = f"""mkdir -p p/sub p/many p/closed/deep; echo old > p/notes; ln p/notes p/sub/second
     ln -s notes p/link; mkfifo p/fifo; truncate -s 9M p/sparse; echo end >> p/sparse
@@ -165,3 +167,36 @@ def a_user_schedules_snapshots_and_finds_them_in_a_mount(t):
     client.restore_file("/home/ada/notes", made["name"])
     client.delete_snapshot(made["name"])
     check_equal(read_bytes(mount / "notes"), b"old", "the restored file")
+
+
+@test
+@keeps_history
+def a_moment_stays_as_it_is_while_a_program_writes_on(t):
+    need_fuse()
+    cluster = t.cluster(storages=1, replicas=1)
+    mount = Mount(cluster)
+    mount.run("mkdir shop quiet")
+    with opened(mount / "shop/orders") as orders, opened(mount / "shop/payments") as payments:
+        def sell(number):
+            """Returns the moment after it."""
+            for file in orders, payments:
+                os.pwrite(file, b"%d" % number, 0)
+                os.fsync(file)
+            return str(cluster.ctl("--json", "mkdir", f"/sold-{number}").report["receipt"]["index"])
+
+        then = Mount(cluster, f"at={sell(1)}", path="/shop")
+        second = sell(2)
+        check_equal(then.run("cat orders payments").out, "11", "the mount of a moment")
+        cluster.ctl("ls", "--at", second, "/shop")
+        moments = {number: sell(number) for number in (3, 4, 5, 6)}
+        check_equal(cluster.ctl("cat", "--at", second, "/shop/orders").out, "2", "a later read")
+
+        # The end of 10 minutes may have made one of them whole.
+        amended = next(at for number, at in moments.items()
+                       if cluster.ctl("cat", "--at", at, "/shop/orders").out != str(number))
+        said = cluster.ctl("mount", "--mkdir", "--at", amended, "/shop", t.path("refused"),
+                           wanted=CONFLICT).err
+        Mount(cluster, f"at={amended}", path="/quiet")
+        sell(7)
+        offered = Mount(cluster, "at=" + re.search(r"entry:\d+", said).group(), path="/shop")
+        check_equal(offered.run("cat orders payments").out, "66", "the moment in the refusal")

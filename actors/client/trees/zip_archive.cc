@@ -3,11 +3,15 @@
 #include <sys/stat.h>
 
 #include "actors/client/memory_files.h"
+#include "actors/client/trees/steady_moment.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs {
 
 Task<Result<void>> ZipArchive::begin() {
+  // A look at the present makes a mount send what it has queued there.
+  if (at_.is_now() && !roots_.empty()) DFS_AWAIT_OK(client_.stat(Stat{roots_.front()}));
+  DFS_AWAIT_VALUE(at_, steady_moment_if_possible(client_, at_));
   for (const std::string& root : roots_) {
     DFS_AWAIT_VALUE(const StatReply found, client_.stat(Stat{root, false, at_}));
     if (at_.is_now()) at_.index = found.freshness.applied;
@@ -161,7 +165,7 @@ Task<Result<void>> ZipArchive::add_to_index() {
   if (entry && checksums_.empty()) co_return changed;
   if (entry) index(*entry);
   if (walked) co_return Result<void>();
-  // A mount may amend the version that it is writing. Then the two walks differ.
+  // The two walks may differ if the heads could not make the moment steady.
   if (!checksums_.empty() || entries_bytes_ != index_offset_) co_return changed;
   out_ += zip_end_records(indexed_, entries_bytes_, index_bytes_);
   stage_ = Stage::done;

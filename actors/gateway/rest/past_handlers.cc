@@ -1,5 +1,6 @@
 // What was: versions of a file, and the way back.
 #include "actors/client/trees/restore.h"
+#include "actors/client/trees/steady_moment.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/views.h"
 
@@ -41,7 +42,8 @@ Answered restore_entry(Call call) {
     co_return Error{Code::invalid,
                     "?at= is missing: the moment to go back to; and / stays as it is"};
   }
-  trees::Restore order{call.path, at};
+  DFS_AWAIT_VALUE(const Moment steady, steady_moment_if_possible(call.client(), at));
+  trees::Restore order{call.path, steady};
   order.parents = call.request->flag("parents");
   order.lock = call.lock;
   trees::Tracker tracker;

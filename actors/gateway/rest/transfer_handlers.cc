@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "actors/client/memory_files.h"
+#include "actors/client/trees/steady_moment.h"
 #include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/common/file_content.h"
 #include "actors/gateway/common/upload_memory.h"
@@ -135,6 +136,9 @@ class SmallContent : public Content {
 
 Answered get_file(Call call) {
   DFS_CO_VALUE(Moment at, moment_of(*call.request));
+  if (!at.is_now()) {
+    DFS_AWAIT_VALUE(at, steady_moment_if_possible(call.client(), at));
+  }
   DFS_AWAIT_VALUE(
       OpenFileReply file,
       call.client().open(OpenFile{.path = call.path, .at = at, .slices = true, .codes = true}));

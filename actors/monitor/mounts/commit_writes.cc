@@ -18,6 +18,7 @@
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/under_locks.h"
 #include "messages/blocks.h"
+#include "messages/doors/moments.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
 
@@ -274,6 +275,8 @@ class ContentEdit {
 
   Result<bool> may_amend() {
     if (old_.links == 0 || rows_.has_new_content(keys::inode(file_.ino))) return true;
+    const bool same_period = version_period_of(old_.since_ms) == version_period_of(rows_.time_ms());
+    if (!same_period && rows_.level() >= kWholeMomentsLevel) return false;
     const bool own = request_.amends == old_.version;
     if (!old_.unfinished || !own) return false;
     DFS_VALUE(const TreeRow tree, rows_.require<TreeRow>(keys::tree()));

@@ -5,6 +5,7 @@
 
 #include "actors/client/local_files.h"
 #include "actors/client/trees/compare.h"
+#include "actors/client/trees/steady_moment.h"
 #include "cli/commands.h"
 #include "cli/commands/relay.h"
 #include "cli/parsing/moment.h"
@@ -124,6 +125,12 @@ int diff(Context& context, DiffOptions options) {
   auto path = normal_path(options.path);
   if (!path) return context.fail(options.path, path.error());
   options.path = *path;
+  for (const Moment& at : {options.from, options.to}) {
+    if (at.is_now() || context.stale) continue;
+    const auto steady = context.session().run<Moment>(
+        [&](Client& client) { return steady_moment_if_possible(client, at); });
+    if (!steady) return context.fail(options.path, steady.error());
+  }
   return Differ(context, options).run();
 }
 

@@ -62,6 +62,8 @@ const std::set<Type> kServedForSettings = {
     Type::GetTrends,    Type::ShareTrends};
 const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
                                             Type::ListSnapshotSchedules,
+                                            CheckMoment::kType,
+                                            FinishAllVersions::kType,
                                             Type::OpenPast,
                                             Type::FindSnapshots,
                                             Type::LookUpPast,

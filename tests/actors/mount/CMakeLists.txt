@@ -16,4 +16,5 @@ dfs_test_suite(mount
   sessions_test.cc
   tree_cache_test.cc
   waiting_calls_test.cc
+  whole_moments_test.cc
   LIBS dfs_audit dfs_monitor dfs_mount dfs_disk)
