@@ -167,6 +167,7 @@ dfs_library(dfs_monitor
   mounts/past_reads.cc
   mounts/read_slices.cc
   mounts/renamed_users.cc
+  mounts/snapshot_gates.cc
   mounts/streams.cc
   mounts/whole_moments.cc
   moves/move_objects.cc
@@ -268,5 +269,5 @@ target_link_libraries(dfs_monitor
   PRIVATE dfs_client dfs_join_token)
 dfs_part(dfs_monitor cold OPTIONS ${DFS_COLD} SOURCES
   administration.cc archive_requests.cc head_requests.cc maintenance_requests.cc server_requests.cc
-  status.cc vault_requests.cc health/ jobs/ mounts/whole_moments.cc moves/ recovery/ settings/
-  vault/)
+  status.cc vault_requests.cc health/ jobs/ mounts/snapshot_gates.cc mounts/whole_moments.cc
+  moves/ recovery/ settings/ vault/)

@@ -11,6 +11,7 @@ dfs_library(dfs_mount
   file_system.cc
   forgetting.cc
   free_room.cc
+  hidden_name.cc
   kernel_names.cc
   kernel_pages.cc
   long_caches.cc
@@ -27,6 +28,7 @@ dfs_library(dfs_mount
   read_stream.cc
   replaced_content.cc
   settling.cc
+  snapshot_finder.cc
   snapshot_names.cc
   takeover.cc
   waiting_calls.cc

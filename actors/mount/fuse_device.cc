@@ -127,7 +127,7 @@ Task<Result<void>> FuseDevice::mount(Attachment attachment) {
     DFS_AWAIT_OK(past.is_whole_mount() ? past.start() : system.start());
   }
   const OpenMountReply& opened = system.common().session.opened();
-  past.serves_all_users = serves_all_users = ::geteuid() == 0 && opened.others != ForOthers::none;
+  serves_all_users = ::geteuid() == 0 && opened.others != ForOthers::none;
   if (!serves_all_users && opened.others != ForOthers::none && opened.uid == kNobodyUid) {
     co_return Error{Code::denied, "this token is for a mount by root; mount as root, or log in"};
   }
@@ -220,6 +220,7 @@ void FuseDevice::begin(std::span<char> message) {
   }
   // libfuse 3.14 does not know this request. It is a create with the name "/".
   if (header->opcode == FUSE_TMPFILE) header->opcode = FUSE_CREATE;
+  pass_to_real_directory(message);
   if (const auto error = plain_answer_in_past(message)) return refuse(header->unique, *error);
   fuse_buf received{};
   received.size = message.size();

@@ -69,6 +69,8 @@ class FuseDevice : public Kernel {
   void refuse(uint64_t id, int error);
   // In fuse_past.cc. The errno, or 0, for a request about the past that needs no flow.
   std::optional<int> plain_answer_in_past(std::span<const char> message) const;
+  // A program may still hold a hidden .snapshots that a real directory has replaced.
+  void pass_to_real_directory(std::span<char> message) const;
 
   // These are in fuse_takeover.cc.
   void inherit();

@@ -1,6 +1,8 @@
 // The kernel's calls about the past. Each one stands in front of its twin for the present.
 #include <unistd.h>
 
+#include <tuple>
+
 #include "actors/mount/fuse_call.h"
 #include "actors/mount/status/mount_status.h"
 #include "actors/mount/status/mounted_moment.h"
@@ -21,7 +23,7 @@ bool is_past(const FuseCall& call) {
 Answered look_up_past(FuseCall call, std::string name) {
   PastTree& past = call.device.past;
   const Who who = call.who();
-  const auto view = DFS_AWAIT(!is_past(call) ? past.look_up_hidden(who, call.ino, name)
+  const auto view = DFS_AWAIT(!is_past(call) ? past.hidden.look_up(who, call.ino)
                               : name == "."  ? past.attributes(who, call.node)
                               : name == ".." ? past.look_up_parent(who, call.node)
                                              : past.look_up(who, call.node, name));
@@ -33,6 +35,40 @@ Answered get_past_attributes(FuseCall call, fuse_file_info*) {
   if (view) co_return call.answer_attributes(*view);
   const std::optional<InodeView> open = call.device.past_handles.attributes_of_open(call.node);
   co_return open ? call.answer_attributes(*open) : view.error();
+}
+
+// The kernel asks for the attributes of a directory before it refuses to search it. An error here
+// takes the place of its EACCES.
+Answered get_attributes_for_samba(FuseCall call, fuse_file_info*) {
+  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.node));
+  const bool in_vain = DFS_AWAIT(call.device.past.hidden.seeks_in_vain(call.who(), view.info));
+  co_return in_vain ? posix_error(ENOENT) : call.answer_attributes(view);
+}
+
+void get_any_attributes(fuse_req_t request, fuse_ino_t node, fuse_file_info* file) {
+  const FuseCall call(request, node);
+  if (is_past(call)) return call.start("getattr", get_past_attributes(call, file));
+  const auto pid = static_cast<uint32_t>(fuse_req_ctx(request)->pid);
+  if (file == nullptr && call.device.past.hidden.reads_versions(pid) && !call.system.is_away()) {
+    return call.start("getattr", get_attributes_for_samba(call, file));
+  }
+  present_calls().getattr(request, node, file);
+}
+
+// After ESTALE, the kernel repeats the call, which then reaches the real directory.
+Answered make_hidden_real(FuseCall call) {
+  DFS_AWAIT_OK(call.device.past.hidden.make_real(call.who(), call.node));
+  co_return posix_error(ESTALE);
+}
+
+// The argument of the operation at `kTarget` is the node that it changes.
+template <auto kOperation, size_t kTarget = 0>
+void yield_hidden_to(fuse_lowlevel_ops& operations) {
+  operations.*kOperation = [](fuse_req_t request, auto... rest) {
+    const FuseCall call(request, std::get<kTarget>(std::tie(rest...)));
+    if (!is_past(call)) return (present_calls().*kOperation)(request, rest...);
+    call.start("mkdir", make_hidden_real(call));
+  };
 }
 
 Answered check_past_access(FuseCall call, int rights) {
@@ -51,9 +87,11 @@ Answered get_past_room(FuseCall call) {
   co_return call.answer_room(room);
 }
 
-// df(1) opens the root, also while the cluster is away. Each read of it checks the rights.
+// df(1) opens the root, also while the cluster is away. Each read of it checks the rights. The
+// cached name of a snapshot may belong to another one by now.
 Answered open_past_directory(FuseCall call, fuse_file_info*) {
-  if (!call.device.serves_all_users && call.node != call.system.root()) {
+  const bool asks = !call.device.serves_all_users || !call.device.past.is_whole_mount();
+  if (asks && call.node != call.system.root()) {
     DFS_AWAIT_OK(call.device.past.check_access(call.who(), call.node, R_OK));
   }
   fuse_file_info opened{};
@@ -117,11 +155,12 @@ Answered test_past_lock(FuseCall call, fuse_file_info*, struct flock*) {
 
 Answered release_past(FuseCall call, fuse_file_info* file) {
   call.device.past_handles.release(file->fh);
+  call.device.directories.erase(file->fh);  // of a real .snapshots that has gone again
   co_return call.answer({});
 }
 
 bool is_for_past(const FuseCall& call, const char* name) {
-  return is_past(call) || call.device.past.hides(name);
+  return is_past(call) || call.device.past.hidden.is(name);
 }
 
 // The mount itself answers these two.
@@ -146,7 +185,6 @@ void add_past_calls(fuse_lowlevel_ops& operations) {
   present_calls() = operations;
   DFS_PAST_CALL_IF(operations, lookup, is_for_past(call, rest...), look_up_past);
   DFS_PAST_CALL_IF(operations, getxattr, is_of_past(call, rest...), get_past_xattr);
-  DFS_PAST_CALL(operations, getattr, get_past_attributes);
   DFS_PAST_CALL(operations, access, check_past_access);
   DFS_PAST_CALL(operations, readlink, read_past_link);
   DFS_PAST_CALL(operations, statfs, get_past_room);
@@ -159,6 +197,28 @@ void add_past_calls(fuse_lowlevel_ops& operations) {
   DFS_PAST_CALL(operations, lseek, seek_in_past);
   DFS_PAST_CALL(operations, getlk, test_past_lock);
   DFS_PAST_CALL(operations, release, release_past);
+  operations.getattr = get_any_attributes;
+  yield_hidden_to<&fuse_lowlevel_ops::setattr>(operations);
+  yield_hidden_to<&fuse_lowlevel_ops::setxattr>(operations);
+  yield_hidden_to<&fuse_lowlevel_ops::create>(operations);
+  yield_hidden_to<&fuse_lowlevel_ops::mknod>(operations);
+  yield_hidden_to<&fuse_lowlevel_ops::mkdir>(operations);
+  yield_hidden_to<&fuse_lowlevel_ops::symlink, 1>(operations);
+  yield_hidden_to<&fuse_lowlevel_ops::link, 1>(operations);
+  yield_hidden_to<&fuse_lowlevel_ops::rename, 2>(operations);
+}
+
+// The argument of a rename begins with the new directory, and that of a listing with its handle.
+void FuseDevice::pass_to_real_directory(std::span<char> message) const {
+  auto& header = *reinterpret_cast<fuse_in_header*>(message.data());
+  auto* const first = reinterpret_cast<uint64_t*>(&header + 1);
+  const auto pass = [&](uint64_t& node) {
+    if (const Ino real = past.hidden.real_one(node); real != 0) node = real;
+  };
+  if (header.opcode == FUSE_RENAME || header.opcode == FUSE_RENAME2) pass(*first);
+  if (!past.may_become_real(header.nodeid) || header.opcode == FUSE_FORGET) return;
+  const bool lists = header.opcode == FUSE_READDIRPLUS || header.opcode == FUSE_RELEASEDIR;
+  if (!lists || directories.contains(*first)) pass(header.nodeid);
 }
 
 // Nobody writes in the past, so each lock is granted. After EXDEV, the kernel copies a range
@@ -166,11 +226,12 @@ void add_past_calls(fuse_lowlevel_ops& operations) {
 std::optional<int> FuseDevice::plain_answer_in_past(std::span<const char> message) const {
   const auto& header = *reinterpret_cast<const fuse_in_header*>(message.data());
   const bool is_there = past.has(header.nodeid);
+  const auto is_fixed = [&](Node node) { return past.has(node) && !past.may_become_real(node); };
   // The requests to rename and to link both begin with the other node.
-  const auto is_other_there = [&] {
-    uint64_t other = 0;
-    std::memcpy(&other, &message[sizeof header], sizeof other);
-    return past.has(other);
+  const auto other = [&] {
+    uint64_t node = 0;
+    std::memcpy(&node, &message[sizeof header], sizeof node);
+    return node;
   };
   const auto when = [](bool holds, int error) {
     return holds ? std::optional(error) : std::nullopt;
@@ -178,19 +239,20 @@ std::optional<int> FuseDevice::plain_answer_in_past(std::span<const char> messag
   switch (header.opcode) {
     case FUSE_SETATTR:
     case FUSE_SETXATTR:
-    case FUSE_REMOVEXATTR:
     case FUSE_CREATE:
     case FUSE_MKNOD:
     case FUSE_MKDIR:
     case FUSE_SYMLINK:
+      return when(is_fixed(header.nodeid), EROFS);
+    case FUSE_REMOVEXATTR:
     case FUSE_UNLINK:
     case FUSE_RMDIR:
       return when(is_there, EROFS);
     case FUSE_RENAME:
     case FUSE_RENAME2:
-      return when(is_there || is_other_there(), EROFS);
+      return when(is_there || is_fixed(other()), EROFS);
     case FUSE_LINK:
-      return is_there ? EROFS : when(is_other_there(), EXDEV);
+      return is_fixed(header.nodeid) ? EROFS : when(past.has(other()), EXDEV);
     case FUSE_COPY_FILE_RANGE:
       return when(is_there, EXDEV);
     case FUSE_FLUSH:

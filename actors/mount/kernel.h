@@ -35,8 +35,9 @@ struct Who {
 // What a request of the kernel does not tell of the system call behind it.
 enum class SystemCall : uint8_t {
   unknown,
-  not_repeated,  // after ESTALE: bind(2), and calls of the kernel's NFS server
-  makes_name,    // mkdir(2), mknod(2), symlink(2) or link(2), for the name in question
+  not_repeated,   // after ESTALE: bind(2), and calls of the kernel's NFS server
+  makes_name,     // mkdir(2), mknod(2), symlink(2) or link(2), for the name in question
+  seeks_version,  // stat(2) of a name in .snapshots/.by-time of the directory in question
   close,
   by_path,  // chmod(2), stat(2) and their relatives, but not fchmod(2) or fstat(2)
   chown,    // by path too

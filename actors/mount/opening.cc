@@ -66,6 +66,11 @@ Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode m
   if (mode.executes) claims_.add(request.as, {Deed::use, ino, X_OK});
   const Instant asked = common_.bus.now();
   Result<SliceList> list = DFS_AWAIT(ask_by_path(who, {ino}, request));
+  // With --squash-root, the heads have checked the right to read. A program needs another one.
+  if (list.code() == Code::denied && mode.executes && who.as.named && request.as.claims.empty()) {
+    request.rights = X_OK;
+    list = DFS_AWAIT(ask_by_path(who, {ino}, request));
+  }
   // The file lost its name after the kernel had found it. It counts as opened before that.
   HandlePointer keeper;
   if (!list && is_stale(list.error()) && common_.attributes.find(ino) != nullptr) {

@@ -3,6 +3,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "actors/client/ask.h"
 #include "actors/client/trees/steady_moment.h"
 #include "actors/mount/snapshot_names.h"
@@ -15,14 +17,34 @@ namespace {
 
 // The past never changes. The kernel only has to learn some day that it is gone.
 constexpr Duration kPastLasts = std::chrono::minutes(1);
+constexpr Duration kTopLasts = std::chrono::seconds(1);
 
 }  // namespace
 
 template <Request R>
 Task<Result<typename R::Reply>> PastTree::ask(R request) {
   Result<typename R::Reply> reply = DFS_AWAIT(common_.session.ask(std::move(request)));
-  if (reply.code() == Code::expired) co_return posix_error(ESTALE);
-  co_return reply;
+  if (reply.code() != Code::expired) co_return reply;
+  finder.forget();
+  co_return posix_error(ESTALE);
+}
+
+template <Request R>
+Task<Result<typename R::Reply>> PastTree::ask_about(Node node, R& request) {
+  DFS_CO_VALUE(const PastView view, view_of(node));
+  std::vector<PastName> names;
+  if (const auto known = known_.find(node); known != known_.end()) names = known->second.names;
+  if (names.empty()) names.push_back({ino_of(node)});
+  const bool executes = request.place.executes;
+  for (size_t tried = 1;; ++tried) {
+    request.place = place_in(view, names[tried - 1]);
+    request.place.executes = executes;
+    Result<typename R::Reply> reply = DFS_AWAIT(ask(request));
+    if (reply.code() != Code::denied || reply.error().cause["right"] == "read") co_return reply;
+    // The caller's name may be forgotten. After ESTALE, the kernel looks it up again.
+    if (tried == kNamesMax) co_return posix_error(ESTALE);
+    if (tried == names.size()) co_return reply;
+  }
 }
 
 Task<Result<void>> PastTree::start() {
@@ -53,26 +75,36 @@ Result<PastView> PastTree::view_of(Node node) {
   return *view;
 }
 
-PastPlace PastTree::place_in(const PastView& view, Node node) const {
-  const auto known = known_.find(node);
-  if (known != known_.end() && !known->second.name.empty()) {
-    return {view.at, view.top, known->second.directory, known->second.name};
-  }
-  return {view.at, view.top, ino_of(node)};
+PastPlace PastTree::place_in(const PastView& view, PastName name) const {
+  return {view.at, view.top, name.directory, std::move(name.name), !whole_};
 }
 
 Result<InodeView> PastTree::shown(const PastView& view, const InodeInfo& info) const {
   if (!whole_ && info.ino > kPastInoMax) return posix_error(EOVERFLOW);
   const Duration lasts = info.unfinished && !view.is_snapshot ? Duration::zero() : kPastLasts;
-  return InodeView{info, whole_ ? info.ino : past_node(view.slot, info.ino), lasts, lasts};
+  InodeView its{info, whole_ ? info.ino : past_node(view.slot, info.ino), lasts, lasts};
+  // The kernel opens a device without a request, and its number may mean another one by now.
+  if (is_device(info.type) && !whole_) {
+    its.info.mode = 0;
+    its.info.has_acl = false;
+  }
+  return its;
 }
 
-Result<InodeView> PastTree::learn(const PastView& view, KnownPast known) {
-  DFS_VALUE(InodeView learned, shown(view, known.info));
-  if (known.info.type == FileType::directory || known.info.links < 2) known.name.clear();
-  known_.forget(learned.node);
-  if (known_.size() == kKnownMax) known_.erase(known_.oldest());
-  known_.add(learned.node, std::move(known));
+Result<InodeView> PastTree::learn(const PastView& view, const InodeInfo& info, PastName name) {
+  DFS_VALUE(InodeView learned, shown(view, info));
+  auto known = known_.find(learned.node);
+  if (known == known_.end()) {
+    if (known_.size() == kKnownMax) known_.erase(known_.oldest());
+    known = known_.add(learned.node, {info});
+  }
+  known_.touch(known);
+  known->second.info = info;
+  if (info.type == FileType::directory || info.links < 2 || name.name.empty()) return learned;
+  std::vector<PastName>& names = known->second.names;
+  std::erase_if(names, [&](const PastName& each) { return each.directory == name.directory; });
+  if (names.size() == kNamesMax) names.pop_back();
+  names.insert(names.begin(), std::move(name));
   return learned;
 }
 
@@ -80,24 +112,34 @@ Task<Result<InodeView>> PastTree::look_up(Who who, Node directory, std::string n
   if (name.size() > kNameBytesMax) co_return posix_error(ENAMETOOLONG);
   if (is_hidden(directory)) co_return DFS_AWAIT(look_up_snapshot(who, directory, name));
   DFS_CO_VALUE(const PastView view, view_of(directory));
-  const LookUpPast request{{view.at, view.top, ino_of(directory), name}, who.as};
+  const LookUpPast request{place_in(view, {ino_of(directory), name}), who.as};
   DFS_AWAIT_VALUE(const StatReply found, ask(request));
-  co_return learn(view, {found.info, request.place.in, name});
+  co_return learn(view, found.info, {request.place.in, name});
 }
 
 Task<Result<StatReply>> PastTree::ask_attributes(Who who, Node node, uint32_t rights) {
   DFS_CO_VALUE(const PastView view, view_of(node));
-  const LookUpPast request{place_in(view, node), who.as, rights};
-  DFS_AWAIT_VALUE(StatReply found, ask(request));
-  DFS_CO_CHECK(learn(view, {found.info, request.place.in, request.place.name}));
+  LookUpPast request{{}, who.as, rights};
+  DFS_AWAIT_VALUE(StatReply found, ask_about(node, request));
+  DFS_CO_VALUE(const InodeView learned, learn(view, found.info, {}));
+  known_.find(learned.node)->second.xattrs = found.xattrs;
   co_return found;
+}
+
+// `ls -l` asks each file for attributes that it does not have.
+Task<Result<bool>> PastTree::has_xattr(Who who, Node node, std::string name) {
+  if (const auto known = known_.find(node); known != known_.end()) {
+    if (const auto& names = known->second.xattrs) co_return std::ranges::count(*names, name) > 0;
+  }
+  DFS_AWAIT_VALUE(const StatReply found, ask_attributes(who, node, 0));
+  co_return std::ranges::count(found.xattrs, name) > 0;
 }
 
 // For a file handle of open_by_handle_at(2).
 Task<Result<InodeView>> PastTree::look_up_parent(Who who, Node node) {
   if (is_hidden(node)) {
     if (slot_in(node) == kByTimeSlot)
-      co_return hidden_directory(past_node(kByNameSlot, ino_of(node)));
+      co_return DFS_AWAIT(hidden.attributes(who, past_node(kByNameSlot, ino_of(node))));
     co_return DFS_AWAIT(system_.look_up_node(who, ino_of(node), false));
   }
   DFS_CO_VALUE(const PastView view, view_of(node));
@@ -109,9 +151,10 @@ Task<Result<InodeView>> PastTree::look_up_parent(Who who, Node node) {
 }
 
 Task<Result<InodeView>> PastTree::attributes(Who who, Node node) {
-  if (is_hidden(node)) co_return hidden_directory(node);
+  if (is_hidden(node)) co_return DFS_AWAIT(hidden.attributes(who, node));
   DFS_CO_VALUE(const PastView view, view_of(node));
   if (whole_ && node == view.top_ino) co_return shown(view, common_.session.opened().root);
+  if (ino_of(node) == view.top_ino) co_return DFS_AWAIT(attributes_of_top(who, view));
   if (const auto known = known_.find(node); known != known_.end()) {
     known_.touch(known);
     Result<InodeView> cached = shown(view, known->second.info);
@@ -133,13 +176,13 @@ Task<Result<void>> PastTree::check_access(Who who, Node node, uint32_t rights) {
 Task<Result<PastPage>> PastTree::list(Who who, Node directory, std::string after) {
   if (is_hidden(directory)) co_return DFS_AWAIT(list_snapshots(who, directory));
   DFS_CO_VALUE(const PastView view, view_of(directory));
-  const ListPast request{{view.at, view.top, ino_of(directory)}, who.as, std::move(after)};
+  const ListPast request{place_in(view, {ino_of(directory)}), who.as, std::move(after)};
   DFS_AWAIT_VALUE(ListReply listed, ask(request));
   PastPage page{{}, listed.more};
   for (ListEntry& entry : listed.entries) {
     const bool has_attributes = entry.info.changed_ms != 0;
     DFS_CO_VALUE(InodeView its, has_attributes
-                                    ? learn(view, {entry.info, request.place.in, entry.name})
+                                    ? learn(view, entry.info, {request.place.in, entry.name})
                                     : shown(view, entry.info));
     page.entries.push_back({std::move(entry.name), std::move(its), has_attributes});
   }
@@ -154,9 +197,10 @@ Task<Result<std::string>> PastTree::get_xattr(Who who, Node node, std::string na
     DFS_AWAIT_VALUE(const StatReply found, ask_attributes(who, node, 0));
     co_return acl_value(found, name, system_);
   }
-  DFS_CO_VALUE(const PastView view, view_of(node));
-  const ReadPastXattrs request{place_in(view, node), who.as};
-  DFS_AWAIT_VALUE(XattrList all, ask(request));
+  DFS_AWAIT_VALUE(const bool is_there, has_xattr(who, node, name));
+  if (!is_there) co_return posix_error(ENODATA);
+  ReadPastXattrs request{{}, who.as};
+  DFS_AWAIT_VALUE(XattrList all, ask_about(node, request));
   co_return xattr_value(std::move(all), name);
 }
 
@@ -164,15 +208,21 @@ Task<Result<std::string>> PastTree::list_xattrs(Who who, Node node) {
   DFS_AWAIT_VALUE(const InodeView own, attributes(who, node));
   if (!own.info.has_acl && !own.info.has_xattrs) co_return std::string();
   DFS_AWAIT_VALUE(StatReply found, ask_attributes(who, node, 0));
+  if (!own.info.has_acl) {
+    found.acl.clear();
+    found.default_acl.clear();
+  }
   co_return xattr_names(std::move(found), who.as);
 }
 
 Task<Result<PastTree::Opened>> PastTree::open(Who who, Node node, OpenMode mode) {
   if (mode.write) co_return posix_error(EROFS);
   DFS_CO_VALUE(const PastView view, view_of(node));
-  const PastPlace place = place_in(view, node);
   const FileRange start{0, kSmallWriteBytesMax};
-  DFS_AWAIT_VALUE(SliceList first, read_slices(place, who.as, start));
+  ReadPastSlices request{{.executes = mode.executes}, who.as, start};
+  DFS_AWAIT_VALUE(SliceList first, ask_about(node, request));
+  PastPlace place = request.place;
+  place.hidden = false;  // an open file stays readable while the cluster has it
   if (first.info.unfinished && !view.is_snapshot) {
     // As for a get, the writer must not amend the version while a program reads it.
     const FinishVersion finish{{first.info.ino}};
@@ -180,10 +230,15 @@ Task<Result<PastTree::Opened>> PastTree::open(Who who, Node node, OpenMode mode)
     DFS_AWAIT_VALUE(first, read_slices(place, who.as, start));
     common_.kernel.drop_attributes(node);
   }
-  // A program may have lost these bits for a reason. Its old versions must not keep their power.
-  const bool has_set_id = (first.info.mode & (S_ISUID | S_ISGID)) != 0;
-  if (mode.executes && has_set_id && !whole_) co_return posix_error(EACCES);
-  DFS_CO_CHECK(learn(view, {first.info, place.in, place.name}));
+  DFS_CO_CHECK(learn(view, first.info, {}));
+  // A program may have lost its power for a reason. Its old versions must not keep it.
+  if (mode.executes && !whole_) {
+    bool has_power = (first.info.mode & (S_ISUID | S_ISGID)) != 0;
+    if (!has_power && first.info.has_xattrs) {
+      DFS_AWAIT_VALUE(has_power, has_xattr(who, node, kCapabilities));
+    }
+    if (has_power) co_return posix_error(EACCES);
+  }
   co_return Opened{place, std::move(first)};
 }
 
@@ -191,86 +246,65 @@ Task<Result<SliceList>> PastTree::read_slices(PastPlace place, Caller as, FileRa
   return ask(ReadPastSlices{std::move(place), std::move(as), range});
 }
 
-bool PastTree::hides(std::string_view name) const {
-  return name == kSnapshotsName && common_.settings.snapshots &&
-         common_.session.opened().level >= kServersLevel;
+// The kernel asks for these before it lets a caller pass, unless it has them in its cache.
+Task<Result<InodeView>> PastTree::attributes_of_top(Who who, PastView view) {
+  const FindSnapshots request{
+      .directory = ino_of(view.parent), .index = view.at.index, .path = view.top};
+  DFS_AWAIT_VALUE(const SnapshotsFound found, finder.find(who, request));
+  if (found.none) finder.forget();
+  if (found.none || found.path != view.top) co_return posix_error(ESTALE);
+  if (found.snapshots.empty()) co_return posix_error(ENOENT);
+  co_return shown_top(view, found.snapshots.back());
 }
 
-// mkdir(2) and its relatives must find the name free.
-Task<Result<InodeView>> PastTree::look_up_hidden(Who who, Ino directory, std::string name) {
-  Result<InodeView> real = DFS_AWAIT(system_.look_up(who, directory, name));
-  if (real || errno_of(real.error()) != ENOENT || directory > kPastInoMax) co_return real;
-  const SystemCall call =
-      DFS_AWAIT(common_.kernel.call_of(who.pid, system_.trail_of(directory, name)));
-  if (call == SystemCall::makes_name) co_return real;
-  co_return hidden_directory(past_node(kByNameSlot, directory));
-}
-
-// Others may get into a personal mount, but the heads would judge them by the owner's ticket. So
-// only the owner enters. The kernel caches no hidden name, because a real entry may come.
-InodeView PastTree::hidden_directory(Node node) const {
-  const OpenMountReply& opened = common_.session.opened();
-  InodeInfo info{node, FileType::directory, 0555};
-  if (!serves_all_users) info = {node, FileType::directory, 0500, opened.uid, opened.gid};
-  info.modified_ms = info.changed_ms = common_.bus.wall_ms();
-  return {info, node, common_.settings.attributes_last};
-}
-
-// A directory that is still in the queue of write-back is in no snapshot.
-Task<Result<SnapshotsFound>> PastTree::find_snapshots(Who who, FindSnapshots request) {
-  request.root = system_.root();
-  request.as = who.as;
-  if (who.as.named && who.as.uid != 0) request.as.groups = common_.kernel.groups_of(who.pid);
-  SnapshotsFound all;
-  do {
-    Result<SnapshotsFound> page = DFS_AWAIT(ask(request));
-    if (!page && is_stale(page.error())) break;
-    if (!page) co_return page;
-    if (page->path != all.path && request.after != 0) co_return posix_error(ESTALE);
-    all.path = std::move(page->path);
-    std::ranges::move(page->snapshots, std::back_inserter(all.snapshots));
-    request.after = page->next;
-  } while (request.after != 0);
-  co_return all;
-}
-
-// Each walk into a snapshot reaches the heads, which check the way of this caller.
-Result<InodeView> PastTree::enter(Node hidden, const std::string& path,
-                                  const FoundSnapshot& snapshot) {
-  const PastView& view = views_.enter({0, hidden, {snapshot.index}, path, snapshot.info.ino});
-  DFS_VALUE(InodeView top, learn(view, {snapshot.info}));
-  top.name_lasts = {};
+// If the way was closed to anybody, the heads check it for each caller.
+Result<InodeView> PastTree::shown_top(const PastView& view, const FoundSnapshot& snapshot) {
+  DFS_VALUE(InodeView top, learn(view, snapshot.info, {}));
+  top.name_lasts = finder.names_last();
+  top.lasts = snapshot.open_way ? kTopLasts : Duration::zero();
   return top;
 }
 
-Task<Result<InodeView>> PastTree::look_up_snapshot(Who who, Node hidden, std::string name) {
-  FindSnapshots request{ino_of(hidden)};
-  if (slot_in(hidden) == kByTimeSlot) {
+Result<InodeView> PastTree::enter(Node parent, const std::string& path,
+                                  const FoundSnapshot& snapshot) {
+  const PastView& view = views_.enter({0, parent, {snapshot.index}, path, snapshot.info.ino});
+  // A closed one has no attributes. The kernel must keep those by which it judges other users.
+  const auto known = known_.find(past_node(view.slot, view.top_ino));
+  if (!snapshot.name.empty() || known == known_.end()) return shown_top(view, snapshot);
+  return shown_top(view, {{}, snapshot.index, 0, known->second.info});
+}
+
+Task<Result<InodeView>> PastTree::look_up_snapshot(Who who, Node parent, std::string name) {
+  FindSnapshots request{ino_of(parent)};
+  if (slot_in(parent) == kByTimeSlot) {
+    hidden.note_reader_of_versions(who);
     request.second = second_in_name(name);
     if (request.second == 0) co_return posix_error(ENOENT);
   } else if (name == kByTimeName) {
-    co_return hidden_directory(past_node(kByTimeSlot, ino_of(hidden)));
+    co_return DFS_AWAIT(hidden.attributes(who, past_node(kByTimeSlot, ino_of(parent))));
   } else {
     request.index = entry_in_name(name);
     request.name = name;
   }
-  DFS_AWAIT_VALUE(const SnapshotsFound found, find_snapshots(who, request));
-  if (found.snapshots.empty()) co_return posix_error(ENOENT);
-  co_return enter(hidden, found.path, found.snapshots.back());
+  DFS_AWAIT_VALUE(const SnapshotsFound found, finder.find(who, request));
+  // A failed look-up would detach the working directories of others. So the attributes refuse.
+  const std::vector<FoundSnapshot>& all = found.snapshots.empty() ? found.closed : found.snapshots;
+  if (all.empty()) co_return posix_error(ENOENT);
+  co_return enter(parent, found.path, all.back());
 }
 
 // Of the snapshots of one second, the last one has its name by time.
-Task<Result<PastPage>> PastTree::list_snapshots(Who who, Node hidden) {
-  const FindSnapshots request{ino_of(hidden)};
-  DFS_AWAIT_VALUE(const SnapshotsFound found, find_snapshots(who, request));
+Task<Result<PastPage>> PastTree::list_snapshots(Who who, Node parent) {
+  const FindSnapshots request{ino_of(parent)};
+  DFS_AWAIT_VALUE(const SnapshotsFound found, finder.find(who, request));
   std::map<std::string, const FoundSnapshot*> named;
   for (const FoundSnapshot& each : found.snapshots) {
-    const bool by_time = slot_in(hidden) == kByTimeSlot;
+    const bool by_time = slot_in(parent) == kByTimeSlot;
     named[by_time ? time_name_of(each.created_ms / 1000) : file_name_of(each)] = &each;
   }
   PastPage page;
   for (const auto& [name, snapshot] : named) {
-    DFS_CO_VALUE(InodeView top, enter(hidden, found.path, *snapshot));
+    DFS_CO_VALUE(InodeView top, enter(parent, found.path, *snapshot));
     page.entries.push_back({name, std::move(top)});
   }
   co_return page;

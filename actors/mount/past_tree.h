@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "actors/mount/file_system.h"
+#include "actors/mount/hidden_name.h"
 #include "actors/mount/past_views.h"
 
 namespace dfs::mount {
@@ -26,7 +27,8 @@ class PastTree {
   // The attributes of so many inodes stay in memory.
   static constexpr size_t kKnownMax = 16 * 1024;
 
-  explicit PastTree(FileSystem& system) : system_(system), common_(system.common()) {}
+  explicit PastTree(FileSystem& system)
+      : finder(system), hidden(system, finder), system_(system), common_(system.common()) {}
 
   bool is_whole_mount() const { return !common_.settings.at.is_now(); }
   bool has(Node node) const { return is_whole_mount() || (node & kPastBit) != 0; }
@@ -34,10 +36,10 @@ class PastTree {
   Task<Result<void>> start();
   void inherit();
 
-  // Whether a look-up of this name in a present directory belongs to look_up_hidden().
-  bool hides(std::string_view name) const;
-  // An entry that really has the name wins.
-  Task<Result<InodeView>> look_up_hidden(Who who, Ino directory, std::string name);
+  // It is a hidden .snapshots itself.
+  bool may_become_real(Node node) const {
+    return has(node) && !is_whole_mount() && slot_in(node) == kByNameSlot;
+  }
 
   // The rest takes nodes of the past.
   Task<Result<InodeView>> look_up(Who who, Node directory, std::string name);
@@ -55,14 +57,22 @@ class PastTree {
   Task<Result<Opened>> open(Who who, Node node, OpenMode mode);
   Task<Result<SliceList>> read_slices(PastPlace place, Caller as, FileRange range);
 
-  bool serves_all_users = false;  // as in FuseDevice
+  SnapshotFinder finder;
+  HiddenName hidden;
 
  private:
-  // A file with several names may have its first one elsewhere. So it is asked for by this one.
-  struct KnownPast {
-    InodeInfo info;
+  static constexpr size_t kNamesMax = 16;  // of one file
+
+  struct PastName {
     Ino directory = 0;
     std::string name = {};
+  };
+  struct KnownPast {
+    InodeInfo info;
+    // A file with several names may have its first one elsewhere, or in a closed directory. So it
+    // is asked for by these, the latest first.
+    std::vector<PastName> names = {};
+    std::optional<std::vector<std::string>> xattrs = {};  // their names
   };
 
   template <Request R>
@@ -70,16 +80,20 @@ class PastTree {
   bool is_hidden(Node node) const { return !is_whole_mount() && slot_in(node) <= kByTimeSlot; }
   Ino ino_of(Node node) const { return is_whole_mount() ? node : node & kPastInoMax; }
   Result<PastView> view_of(Node node);
-  PastPlace place_in(const PastView& view, Node node) const;
+  PastPlace place_in(const PastView& view, PastName name) const;
+  // Tries the known names of the node. `request` keeps the place of the answer.
+  template <Request R>
+  Task<Result<typename R::Reply>> ask_about(Node node, R& request);
   Result<InodeView> shown(const PastView& view, const InodeInfo& info) const;
-  Result<InodeView> learn(const PastView& view, KnownPast known);
+  Result<InodeView> learn(const PastView& view, const InodeInfo& info, PastName name);
   Task<Result<StatReply>> ask_attributes(Who who, Node node, uint32_t rights);
+  Task<Result<bool>> has_xattr(Who who, Node node, std::string name);
 
-  InodeView hidden_directory(Node node) const;
-  Task<Result<SnapshotsFound>> find_snapshots(Who who, FindSnapshots request);
-  Result<InodeView> enter(Node hidden, const std::string& path, const FoundSnapshot& snapshot);
-  Task<Result<InodeView>> look_up_snapshot(Who who, Node hidden, std::string name);
-  Task<Result<PastPage>> list_snapshots(Who who, Node hidden);
+  Task<Result<InodeView>> attributes_of_top(Who who, PastView view);
+  Result<InodeView> shown_top(const PastView& view, const FoundSnapshot& snapshot);
+  Result<InodeView> enter(Node parent, const std::string& path, const FoundSnapshot& snapshot);
+  Task<Result<InodeView>> look_up_snapshot(Who who, Node parent, std::string name);
+  Task<Result<PastPage>> list_snapshots(Who who, Node parent);
 
   FileSystem& system_;
   MountCommon& common_;

@@ -14,6 +14,7 @@
 #include <sstream>
 
 #include "actors/mount/program_paths.h"
+#include "actors/mount/snapshot_names.h"
 #include "broker/proc_folder.h"
 #include "messages/caller.h"
 
@@ -110,6 +111,32 @@ std::optional<PathArguments> paths_of(long number) {
     case SYS_symlinkat:
       return PathArguments{2, {}, true};
     case SYS_linkat:
+      return PathArguments{3, 1, true};
+    default:
+      return std::nullopt;
+  }
+}
+
+// Of a call that makes its name only if that is free.
+std::optional<PathArguments> paths_if_free(long number, const Arguments& arguments) {
+  const auto if_creates = [&](PathArguments paths) {
+    return (arguments[paths.made + 1] & O_CREAT) != 0 ? std::optional(paths) : std::nullopt;
+  };
+  switch (number) {
+#ifdef SYS_open
+    case SYS_open:
+      return if_creates({0});
+    case SYS_creat:
+      return PathArguments{0};
+    case SYS_rename:
+      return PathArguments{1, 0};
+#endif
+    case SYS_openat:
+      return if_creates({1, {}, true});
+#ifdef SYS_renameat
+    case SYS_renameat:
+#endif
+    case SYS_renameat2:
       return PathArguments{3, 1, true};
     default:
       return std::nullopt;
@@ -263,8 +290,14 @@ std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail) {
   for (uint64_t& argument : arguments) file >> std::hex >> argument;
   if (!file) return SystemCall::unknown;
   const long call = std::strtol(number.c_str(), nullptr, 10);
-  const std::optional<PathArguments> paths = paths_of(call);
-  if (!paths || trail.empty()) return kind_of(call, arguments);
+  if (trail.empty()) return kind_of(call, arguments);
+  if (trail.front() == kByTimeName && (call == SYS_newfstatat || call == SYS_statx) &&
+      ends_below(trail, 3, path_in(process, arguments, 1, true))) {
+    return SystemCall::seeks_version;
+  }
+  std::optional<PathArguments> paths = paths_of(call);
+  if (!paths && trail.front() == kSnapshotsName) paths = paths_if_free(call, arguments);
+  if (!paths) return kind_of(call, arguments);
   const auto path = [&](size_t at) {
     return path_in(process, arguments, at, paths->after_directory);
   };

@@ -42,4 +42,9 @@ SystemCall place_look_up(const Trail& trail, const ProgramPath& made, const Prog
   return last > earlier ? SystemCall::makes_name : SystemCall::unknown;
 }
 
+bool ends_below(const Trail& trail, size_t count, const ProgramPath& path) {
+  const std::vector<size_t> fits = fits_of(trail, path);
+  return fits.size() > 1 && fits[fits.size() - 2] >= count;
+}
+
 }  // namespace dfs::mount

@@ -17,4 +17,7 @@ struct ProgramPath {
 // the look-up is for the last name of `made`, other if it is not, and unknown if both may be true.
 SystemCall place_look_up(const Trail& trail, const ProgramPath& made, const ProgramPath& linked);
 
+// Whether the first `count` names of the trail lead to the directory of the path's last name.
+bool ends_below(const Trail& trail, size_t count, const ProgramPath& path);
+
 }  // namespace dfs::mount

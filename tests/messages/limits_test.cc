@@ -71,6 +71,7 @@ TEST_SUITE("messages") {
     CHECK(reason<SetSnapshotSchedule>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<CheckMoment>([](auto& m) { m.top = "/.."; }) == why);
     CHECK(reason<OpenPast>([](auto& m) { m.path = "/.."; }) == why);
+    CHECK(reason<FindSnapshots>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<LookUpPast>([](auto& m) { m.place.top = "/.."; }) == why);
     CHECK(reason<SetQuota>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<ListQuotas>([](auto& m) { m.path = "/.."; }) == why);

@@ -63,6 +63,7 @@ def samba_exports_a_mount(t):
                                      "interfaces = 127.0.0.1\nload printers = no\n"
                                      + settings_in_page("[share]", server / "share")).encode())
     other.run("mkdir share/past; echo monday > share/past/f; echo gone > share/past/removed")
+    other.run("mkdir -m 700 share/past/closed")
     other.cluster.ctl("snapshot", "create", "monday", "/share/past")
     other.run("echo tuesday > share/past/f; rm share/past/removed")
     [moment] = os.listdir(other / "share/past/.snapshots/.by-time")
@@ -76,9 +77,12 @@ def samba_exports_a_mount(t):
         echo second version > {other / 'share/new'}; mv {other / 'share/new'} {other / 'share/g'}
         smb 'get g got'
         smb 'allinfo past/f' > versions
+        smb 'ls {moment}/past/*' > names
         smb 'get {moment}/past/f previous; get {moment}/past/removed removed'""")
     check_files(t, other)
     check(moment.encode() in read_bytes(t.path("versions")), "the list of Previous Versions")
+    check_equal(sorted(re.findall(rb"^  ([a-z]+) ", read_bytes(t.path("names")), re.MULTILINE)),
+                [b"closed", b"f", b"removed"], "the names in a Previous Version")
     check_equal(read_bytes(t.path("previous")) + read_bytes(t.path("removed")), b"monday\ngone\n",
                 "two Previous Versions")
 
@@ -92,12 +96,19 @@ def ganesha_exports_a_mount(t):
         "NFS_CORE_PARAM { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; }\n"
         "NFSV4 { Graceless = true; RecoveryRoot = /run; Only_Numeric_Owners = true; }\n"
         + settings_in_page("EXPORT {", server / "share")).encode())
+    other.run("cd share; mkdir -p p/docs; echo secret > p/docs/f; chown -R 1000 p; chmod 700 p")
+    other.cluster.ctl("snapshot", "create", "monday", "/share")
+    other.run("rm share/p/docs/f; chmod 755 share/p")
     run_alone(t, server, f"""
         ganesha.nfsd -f $PWD/ganesha.conf -L $PWD/ganesha.log -p /run/pid
         at() {{ echo "nfs://127.0.0.1/share$1?version=4"; }}
         again nfs-ls $(at)
+        old() {{ nfs-cat "$(at /p/docs/.snapshots/monday/f)&uid=$1&gid=$1"; }}
+        old 1000 > of-owner; old 1001 > of-stranger || true
         nfs-cp sent $(at /f); nfs-cat $(at /large) > large
         echo first > {other / 'share/g'}; nfs-cat $(at /g)
         echo second version > {other / 'share/new'}; mv {other / 'share/new'} {other / 'share/g'}
         nfs-cat $(at /g) > got""")
     check_files(t, other)
+    check_equal(read_bytes(t.path("of-owner")), b"secret\n", "a snapshot, for its owner")
+    check(b"secret" not in read_bytes(t.path("of-stranger")), "a stranger passes a closed way")

@@ -25,7 +25,8 @@ LISTING = "find . ! -type d -printf '%p %y %m %n %s %T@ %l\\n' | sort"
 
 def check_hidden(mount):
     check(".snapshots" not in os.listdir(mount / "p"), "a listing shows it")
-    check_equal(mount.run("find p -name '*snapshots*'; ls .snapshots").out, "", "what find sees")
+    check_equal(mount.run("find p -name '*snapshots*'").out, "", "what find sees")
+    check(not os.path.exists(mount / ".snapshots"), "a directory that is in no snapshot has it")
     check_equal(os.listdir(mount / "p/sub/.snapshots"), ["monday", "tuesday"], "the snapshots")
     check_equal(mount.run("cd p/.snapshots/monday/sub; /bin/pwd").out,
                 mount / "p/.snapshots/monday/sub\n", "the working directory")
@@ -132,7 +133,8 @@ def a_mount_shows_snapshots_and_moments(t):
         cluster.ctl("mount", "--mkdir", *flags, "/p", t.path("refused"), wanted=status)
 
     cluster.ctl("snapshot", "delete", "monday")
-    check(not os.path.exists(mount / "p/.snapshots/monday"), "a deleted snapshot")
+    with fails_with(errno.ENOENT):
+        os.listdir(mount / "p/.snapshots/monday")
     whole.run("cat p/notes")  # history still has it
 
 

@@ -32,9 +32,23 @@ class PastReads {
   Result<Found> find_below_top(Rows& then, const PastPlace& place);
   Result<Found> climb_to_top(Rows& then, const PastPlace& place, Ino top);
   Result<std::vector<LogIndex>> candidates(const FindSnapshots& request, const std::string& path);
-  // Nothing if the snapshot has no directory there that the caller could reach.
-  Result<std::optional<InodeInfo>> reach(LogIndex snapshot, const std::string& path,
-                                         size_t depth_of_root);
+  Result<void> check_shown(Rows& then, const PastPlace& place, Ino directory);
+
+  // The directory whose snapshots a caller seeks.
+  struct Sought {
+    std::string path;
+    Requester caller;           // without the power of its mount
+    size_t first_checked = 0;   // the depth from which the rights of the way count
+    bool is_shared = false;     // its mount serves other users too
+    std::vector<Ino> way = {};  // of now; only for the local root
+  };
+  struct Reached {
+    FoundSnapshot snapshot;
+    bool passes = true;
+  };
+  Result<Sought> sought_by(const FindSnapshots& request);
+  // Nothing if the snapshot shows no directory there.
+  Result<std::optional<Reached>> reach(LogIndex snapshot, const Sought& sought);
 
   Rows& rows_;
   const LogIndex last_;

@@ -120,13 +120,23 @@ Result<void> check_old_writer(Rows& rows, const ClusterView& cluster, const Loca
   return is_coded(view) ? needs_shard_writer(view) : Result<void>();
 }
 
+// A kernel reads a program for a local user who may only run it. The open for that asks for the
+// right to execute, and later reads ask for none.
+Result<Located> locate_to_read(Rows& rows, const ReadSlices& request, const Requester& who,
+                               uint32_t needed) {
+  Result<Located> file = locate_content(rows, request.file, who, needed);
+  const bool may_run = request.as.named && (request.rights & ~kMaySearch) == 0;
+  if (file.code() != Code::denied || !may_run) return file;
+  return locate_content(rows, request.file, who, kMaySearch);
+}
+
 }  // namespace
 
 Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const ReadSlices& request,
                               const Requester& who, const Unwrap& unwrap) {
   const FileRange& range = request.range;
   const uint32_t needed = (range.length > 0 ? kMayRead : 0) | (request.rights & kMayWrite);
-  DFS_VALUE(const Located file, locate_content(rows, request.file, who, needed));
+  DFS_VALUE(const Located file, locate_to_read(rows, request, who, needed));
   const InodeRow& inode = file.inode;
   DFS_CHECK(check_rights(who, inode, request.rights, file.path));
   DFS_CHECK(check_content_kept(inode, file.path));

@@ -6,6 +6,7 @@
 #include "cli/commands/cluster/moves.h"
 #include "cli/local/key_file.h"
 #include "messages/cluster/vault.h"
+#include "messages/doors/past.h"
 
 namespace dfs::cli {
 
@@ -144,6 +145,7 @@ struct Attributes {
   std::string path;
   std::string pool;
   std::string retention;
+  std::string snapshot_directory;
   MoveRuleOptions move;
 };
 
@@ -154,12 +156,14 @@ int show_attributes(Context& context, const std::string& path) {
   if (!reply) return context.fail(path, reply.error());
   const std::string& pool = reply->info.pool;
   const uint64_t retention_ms = reply->retention_ms;
+  const bool hides_snapshots = std::ranges::count(reply->xattrs, kNoSnapshotsXattr) > 0;
   const Result<std::optional<MoveRule>> rule = move_rule_of(context, path);
   if (!rule) return context.fail(path, rule.error());
   if (context.json()) {
     JsonLine line;
     line.add("command", context.command).add("path", path).add("pool", pool);
     line.add("retention_ms", retention_ms);
+    if (hides_snapshots) line.add("snapshot_dir", "off");
     if (*rule) line.add("move_to", (*rule)->pool).add("move_after_ms", (*rule)->after_ms);
     context.print(line.str());
     return context.status();
@@ -171,12 +175,26 @@ int show_attributes(Context& context, const std::string& path) {
                 (retention_ms == 0
                      ? std::string("as the directory above says")
                      : "for " + human_duration(std::chrono::milliseconds(retention_ms))));
+  if (hides_snapshots) context.print("no .snapshots in a mount shows this tree");
   if (*rule) context.print(describe(**rule));
   return context.status();
 }
 
 bool is_inherited(const std::string& text) {
   return text == "-" || text == "inherit";
+}
+
+Result<void> switch_snapshot_directory(Context& context, const std::string& path, bool off) {
+  DFS_VALUE(const StatReply found, context.session().run<StatReply>(
+                                       [&](Client& client) { return client.stat(Stat{path}); }));
+  if (found.info.type != FileType::directory) {
+    return Error{Code::not_directory, "only a directory has .snapshots; name the directory"};
+  }
+  const SetXattr request{path, kNoSnapshotsXattr, {}, !off};
+  const auto reply = context.session().run<SetXattrReply>(
+      [&](Client& client) { return ask_monitor(client, request); });
+  if (reply || reply.error().cause.contains("xattr")) return {};  // it was not off
+  return reply.error();
 }
 
 int set_attributes(Context& context, const Attributes& wanted) {
@@ -204,6 +222,10 @@ int set_attributes(Context& context, const Attributes& wanted) {
   }
   if (*rule) {
     const Result<void> set = send_move_rule(context, **rule);
+    if (!set) return context.fail(*path, set.error());
+  }
+  if (!wanted.snapshot_directory.empty()) {
+    const auto set = switch_snapshot_directory(context, *path, wanted.snapshot_directory == "off");
     if (!set) return context.fail(*path, set.error());
   }
   return show_attributes(context, *path);
@@ -269,6 +291,10 @@ void declare_pool_commands(Command dfsctl) {
   attributes.option("--pool", wanted.pool, "where new files below it go, or inherit");
   attributes.option("--retention", wanted.retention,
                     "how long content of former versions is kept, such as 7d, or inherit");
+  attributes
+      .option("--snapshot-dir", wanted.snapshot_directory,
+              "off: no .snapshots in a mount shows this tree")
+      .one_of({"off", "inherit"});
   add_move_rule_options(attributes, wanted.move);
   attributes.option("PATH", wanted.path, "the directory").required();
 }
