@@ -101,6 +101,9 @@ Answered open_past_directory(FuseCall call, fuse_file_info*) {
 
 Answered read_past_directory(FuseCall call, size_t size, off_t position, fuse_file_info* file) {
   const std::shared_ptr<PastListing> listing = call.device.past_handles.listing(file->fh);
+  // Samba ends a listing at ".." if the snapshot lacks the directory above. POSIX needs no dots.
+  constexpr off_t kAfterDots = 2;
+  if (call.device.past.is_top_by_time(call.node)) position = std::max(position, kAfterDots);
   DirectoryAnswer answer(call, size, position);
   DFS_AWAIT_VALUE(const auto entries,
                   listing->read(call.device.past, call.who(), call.node, answer.first_entry()));

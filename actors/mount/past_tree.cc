@@ -75,6 +75,11 @@ Result<PastView> PastTree::view_of(Node node) {
   return *view;
 }
 
+bool PastTree::is_top_by_time(Node node) {
+  const PastView* const view = whole_ ? nullptr : views_.find(slot_in(node));
+  return view != nullptr && view->top_ino == ino_of(node) && slot_in(view->parent) == kByTimeSlot;
+}
+
 PastPlace PastTree::place_in(const PastView& view, PastName name) const {
   return {view.at, view.top, name.directory, std::move(name.name), !whole_};
 }

@@ -42,6 +42,7 @@ class PastTree {
   }
 
   // The rest takes nodes of the past.
+  bool is_top_by_time(Node node);  // an entry of .by-time
   Task<Result<InodeView>> look_up(Who who, Node directory, std::string name);
   Task<Result<InodeView>> look_up_parent(Who who, Node node);
   Task<Result<InodeView>> attributes(Who who, Node node);
