@@ -10,6 +10,7 @@ dfs_library(dfs_mount
   file_locks.cc
   file_system.cc
   forgetting.cc
+  former_ends.cc
   free_room.cc
   hidden_name.cc
   kernel_names.cc

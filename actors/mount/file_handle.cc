@@ -161,10 +161,9 @@ Task<Result<void>> FileHandle::take(WriteCall call) {
   std::optional<KernelPages::DirtyWrite> dirty;
   if (call.of_mapping) {
     dirty.emplace(file_->pages);
-    // A mapping makes no file longer. The kernel may not know that another machine has cut it.
-    const uint64_t size = file_->attributes().size;
-    const uint64_t inside = size - std::min(size, call.offset);
-    if (inside < call.bytes.size()) call.bytes = call.bytes.slice(0, inside);
+    call.bytes = file_->pages.stored_part(call.offset, call.bytes);
+  } else {
+    file_->pages.former_ends.forget({call.offset, call.bytes.size()});
   }
   const FileRange range{call.offset, call.bytes.size()};
   if (call.pid != 0) last_writer_ = call.pid;

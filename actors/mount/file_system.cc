@@ -216,6 +216,17 @@ Task<Result<InodeView>> FileSystem::attributes(Who who, Node node) {
   co_return view;
 }
 
+// The kernel passes an answer that races with a drop on to the program, but keeps its own size.
+Task<Result<InodeView>> FileSystem::settled_attributes(Who who, Node node) {
+  DFS_AWAIT_VALUE(InodeView view, attributes(std::move(who), node));
+  const FilePointer file = find_file(ino_in(node));
+  if (file && file->pages.node() == node && file->pages.lacks_size()) {
+    DFS_AWAIT(file->pages.settle());
+    view.lasts = {};
+  }
+  co_return view;
+}
+
 Task<Result<InodeView>> FileSystem::present_attributes(Who who, Ino ino) {
   if (KnownInode* const known = common_.attributes.find(ino)) {
     const InodeView view = view_of(*known);

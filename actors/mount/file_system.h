@@ -84,6 +84,8 @@ class FileSystem {
   Task<Result<void>> move(Who who, MoveName request);
 
   Task<Result<InodeView>> attributes(Who who, Node node);
+  // For stat(2): the same, once mappings reach up to that size. A truncation must not call it.
+  Task<Result<InodeView>> settled_attributes(Who who, Node node);
   // While the heads are away: the last answer about a directory. An exact mount has none.
   std::optional<InodeView> last_attributes(Ino directory);
   std::optional<InodeView> last_look_up(Ino directory, const std::string& name);

@@ -32,7 +32,7 @@ class FuseDevice : public Kernel {
   void drop_attributes(Node node) override;
   Task<void> drop_pages(Node node, FileRange range) override;
   Task<void> drop_appended(Node node, FileRange range) override;
-  Task<void> grow(Node node, uint64_t size, char last) override;
+  Task<void> grow(Node node, uint64_t size) override;
   Task<void> expire_names(std::vector<CachedName> names) override;
   Task<void> drop_name(CachedName name) override;
   void drop_listing(Ino directory) override;

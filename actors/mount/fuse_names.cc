@@ -57,16 +57,12 @@ void forget_node(fuse_req_t request, fuse_ino_t node, uint64_t answers) {
 
 Answered get_attributes(FuseCall call, fuse_file_info* file) {
   if (file != nullptr && call.handle(file).is_stale()) co_return posix_error(ESTALE);
-  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.node));
-  co_return call.answer_attributes(view);
-}
-
-Answered get_attributes_or_last(FuseCall call, fuse_file_info* file) {
   call.device.calls.set_stand_in(call.id, [call] {
     const std::optional<InodeView> last = call.system.last_attributes(call.ino);
     return last && call.answer_attributes(*last).ok();
   });
-  co_return DFS_AWAIT(get_attributes(call, file));
+  DFS_AWAIT_VALUE(const InodeView view, call.system.settled_attributes(call.who(), call.node));
+  co_return call.answer_attributes(view);
 }
 
 ChangeInode change_of(const FuseCall& call, const struct stat& wanted, int fields) {
@@ -105,7 +101,8 @@ Answered set_attributes(FuseCall call, struct stat* wanted, int fields, fuse_fil
   if (drops_set_id && !change.given.set_mode) {
     DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino, CallStep::set_id_again));
   }
-  co_return DFS_AWAIT(get_attributes(call, nullptr));
+  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.node));
+  co_return call.answer_attributes(view);
 }
 
 Answered check_access(FuseCall call, int rights) {
@@ -326,7 +323,7 @@ Result<void> DirectoryAnswer::send() const {
 
 void add_name_calls(fuse_lowlevel_ops& operations) {
   DFS_FUSE_CALL(operations, lookup, look_up);
-  DFS_FUSE_CALL(operations, getattr, get_attributes_or_last);
+  DFS_FUSE_CALL(operations, getattr, get_attributes);
   DFS_FUSE_CALL(operations, setattr, set_attributes);
   DFS_FUSE_CALL(operations, access, check_access);
   DFS_FUSE_CALL(operations, readlink, read_link);

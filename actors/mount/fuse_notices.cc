@@ -67,15 +67,16 @@ Task<void> FuseDevice::drop_appended(Node node, FileRange range) {
   return notify(append_notices_, kAppendNoticesMax, dropping(node, range));
 }
 
-// No notice sets the size. But the kernel raises it when the mount stores a byte behind the end.
-Task<void> FuseDevice::grow(Node node, uint64_t size, char last) {
-  return notify(page_notices_, kPageNoticesMax, [node, size, last](fuse_session* session) mutable {
-    fuse_bufvec byte{};
-    byte.count = 1;
-    byte.buf[0].size = 1;
-    byte.buf[0].mem = &last;
-    fuse_lowlevel_notify_store(session, node, static_cast<off_t>(size - 1), &byte,
-                               FUSE_BUF_NO_SPLICE);
+// No notice sets the size. But the kernel raises it for a store behind the end, before it copies
+// the bytes. A real byte would overwrite what a program has just stored into a mapping, and an
+// empty store has no effect. So this byte has no address, and the notice ends with EFAULT.
+Task<void> FuseDevice::grow(Node node, uint64_t size) {
+  return notify(page_notices_, kPageNoticesMax, [node, size](fuse_session* session) {
+    fuse_notify_store_out store{node, size - 1, 1, 0};
+    fuse_out_header header{sizeof header + sizeof store + 1, FUSE_NOTIFY_STORE, 0};
+    const std::array<iovec, 3> parts = {
+        {{&header, sizeof header}, {&store, sizeof store}, {nullptr, 1}}};
+    [[maybe_unused]] const ssize_t sent = ::writev(fuse_session_fd(session), parts.data(), 3);
   });
 }
 

@@ -12,6 +12,9 @@
 namespace dfs::mount {
 
 inline const auto kPageBytes = static_cast<uint64_t>(::getpagesize());
+inline uint64_t page_of(uint64_t offset) {
+  return offset / kPageBytes * kPageBytes;
+}
 
 // The kernel's number for an inode: the number in the cluster, and a generation in the top 16 bits.
 // Each node has its own pages. So a file gets a new generation when a put replaces its content
@@ -70,8 +73,8 @@ class Kernel {
   virtual Task<void> drop_pages(Node node, FileRange range) = 0;
   // The same while a writer waits for it. Other drops may wait for that writer.
   virtual Task<void> drop_appended(Node node, FileRange range) = 0;
-  // Raises the size that the kernel has. `last` is the last byte of the file.
-  virtual Task<void> grow(Node node, uint64_t size, char last) = 0;
+  // Raises the size that the kernel has. It changes no byte.
+  virtual Task<void> grow(Node node, uint64_t size) = 0;
   // The kernel looks these names up again before their next use.
   virtual Task<void> expire_names(std::vector<CachedName> names) = 0;
   // The kernel forgets the name and those below it, unless programs hold them.

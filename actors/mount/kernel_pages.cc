@@ -12,10 +12,6 @@ constexpr Duration kLockedPageWait = std::chrono::milliseconds(500);
 constexpr Duration kReadPause = std::chrono::milliseconds(1);
 constexpr Duration kDirtyWritesPause = std::chrono::milliseconds(1);
 
-uint64_t page_of(uint64_t offset) {
-  return offset / kPageBytes * kPageBytes;
-}
-
 }  // namespace
 
 KernelPages::KernelPages(MountCommon& common, MountedFile& file, Node node, const KnownInode& known)
@@ -29,13 +25,18 @@ KernelPages::KernelPages(MountCommon& common, MountedFile& file, Node node, cons
 
 void KernelPages::begin_generation() {
   node_ = next_generation(node_);
+  note_truncation();
+}
+
+void KernelPages::note_truncation() {
   read_until_ = 0;
+  former_ends.clear();
 }
 
 void KernelPages::inherit(bool has_appends) {
   too_short_ = file_.attributes().size > believed_size;
   read_until_ = UINT64_MAX;
-  appended_ = has_appends;
+  appended_ = has_cached_appends_ = has_appends;
 }
 
 KeptPages KernelPages::kept() const {
@@ -58,24 +59,33 @@ Task<void> KernelPages::tell_kernel(std::shared_ptr<MountedFile>) {
     const uint64_t wanted = drops_wanted_;
     const uint64_t reads = reads_;
     const uint64_t size = file_.attributes().size;
-    const bool grows = (std::exchange(must_grow_, false) || !appended_) && too_short_;
-    if (grows) too_short_ = false;
+    is_growing_ = (std::exchange(must_grow_, false) || !appended_) && too_short_;
+    if (is_growing_) too_short_ = false;
     DFS_AWAIT(common_.kernel.drop_pages(node_, {}));
     if (reads == reads_) read_until_ = 0;
-    if (grows && size > 0) DFS_AWAIT(grow(size));
+    if (is_growing_) {
+      // read(2) asks for the size again, but sendfile(2), splice(2) and mappings trust the old one.
+      const uint64_t end = std::min(size, file_.attributes().size);
+      if (end > 0) DFS_AWAIT(common_.kernel.grow(node_, end));
+      // A mapping may have got the last page back meanwhile; see stored_part().
+      if (mappable > 0 && reads != reads_) DFS_AWAIT(common_.kernel.drop_pages(node_, {}));
+      is_growing_ = false;
+    }
+    if (!too_short_) former_ends.clear();
     drops_done_ = wanted;
     more = drops();
     dropped_.notify();
   }
 }
 
-// read(2) asks for the size again, but sendfile(2), splice(2) and mappings trust the old one.
-Task<void> KernelPages::grow(uint64_t size) {
-  const Result<std::vector<Payload>> last = DFS_AWAIT(file_.read({size - 1, 1}, false));
-  if (!last || last->empty()) co_return;
-  DFS_AWAIT(common_.kernel.grow(node_, size, last->front().view().front()));
-  // A program may have written that byte meanwhile.
-  DFS_AWAIT(common_.kernel.drop_pages(node_, {size - 1, 1}));
+// A mapping makes no file longer. The kernel may not know that another machine has cut it.
+// Newer kernels fill a page with zeros behind their size whenever they write it.
+Payload KernelPages::stored_part(uint64_t offset, const Payload& bytes) {
+  const uint64_t size = file_.attributes().size;
+  const uint64_t inside = size - std::min(size, offset);
+  const uint64_t stored = former_ends.stored_length(offset, bytes.view());
+  if ((too_short_ || is_growing_) && bytes.size() < inside) former_ends.add(offset + bytes.size());
+  return bytes.slice(0, std::min(inside, stored));
 }
 
 Task<void> KernelPages::settle() {
@@ -111,6 +121,7 @@ Task<void> KernelPages::await_dirty_writes() {
 KernelPages::Read::Read(KernelPages& pages, const FileRange& range)
     : bus_(pages.common_.bus), running_(pages.running_reads_), number_(++pages.reads_) {
   running_->insert(number_);
+  pages.former_ends.forget(range);
   pages.read_until_ = std::max(pages.read_until_, range.end());
 }
 
@@ -120,6 +131,7 @@ Task<void> KernelPages::Read::follow_earlier_reads() const {
 
 Task<void> KernelPages::hide_append(FileRange range, bool cached, bool has_readers) {
   appended_ = true;
+  has_cached_appends_ = has_cached_appends_ || cached;
   // A page that the append has bypassed would give zeros to a later reader.
   if (!has_readers && cached) co_return;
   const uint64_t first = page_of(range.offset);

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/mount/common.h"
+#include "actors/mount/former_ends.h"
 
 namespace dfs::mount {
 
@@ -23,6 +24,10 @@ class KernelPages {
   bool drops() const { return drops_done_ < drops_wanted_; }
   // Waits until the kernel has no older bytes and no smaller size than drop() was told of.
   Task<void> settle();
+  // True if a program must not hear of the size before settle(). Its mapping would end earlier.
+  bool lacks_size() const { return is_growing_ || (too_short_ && !has_cached_appends_); }
+  // The part of a write of dirty pages that belongs into the file.
+  Payload stored_part(uint64_t offset, const Payload& bytes);
 
   // Makes the kernel write the pages that are dirty in a mapping, from `offset` on. FUSE has no
   // notice for that alone, so the kernel drops the clean pages too.
@@ -61,7 +66,7 @@ class KernelPages {
   void inherit(bool has_appends);
   uint64_t believed_size = 0;
 
-  void note_truncation() { read_until_ = 0; }
+  void note_truncation();
   // The kernel has put an append where it believes that the file ends, but the log chooses the
   // place. Readers must not find it there. `cached`: the bytes went through the kernel's pages.
   Task<void> hide_append(FileRange range, bool cached, bool has_readers);
@@ -71,10 +76,10 @@ class KernelPages {
   // False while the kernel may still have pages from before the first open.
   bool trusted = false;
   size_t mappable = 0;  // handles that are open for reading and writing
+  FormerEnds former_ends;
 
  private:
   Task<void> tell_kernel(std::shared_ptr<MountedFile> file);
-  Task<void> grow(uint64_t size);
   Task<void> await_dirty_writes();
 
   MountCommon& common_;
@@ -84,7 +89,9 @@ class KernelPages {
   uint64_t drops_done_ = 0;
   bool too_short_ = false;  // the kernel's size may be smaller than the file
   bool must_grow_ = false;
+  bool is_growing_ = false;
   bool appended_ = false;
+  bool has_cached_appends_ = false;
   uint64_t reads_ = 0;
   // The end of a mount may cancel a read after its file is gone.
   std::shared_ptr<std::set<uint64_t>> running_reads_ = std::make_shared<std::set<uint64_t>>();

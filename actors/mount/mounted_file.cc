@@ -121,6 +121,9 @@ void MountedFile::learn(const InodeInfo& info, AsOf as_of) {
     return;
   }
   const bool longer = info.size > info_.size;
+  if (written && pages.mappable > 0 && info.size > attributes().size) {
+    pages.former_ends.add(attributes().size);
+  }
   info_ = info;
   index_ = as_of.index;
   if (!written) return;

@@ -4,6 +4,7 @@ dfs_test_suite(mount
   callers_test.cc
   content_test.cc
   fencing_test.cc
+  former_ends_test.cc
   kernel_names_test.cc
   leases_test.cc
   losses_test.cc

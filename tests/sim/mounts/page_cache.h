@@ -13,7 +13,7 @@ class PageCache : public mount::Kernel {
   explicit PageCache(Bus& bus) : bus_(bus) {}
 
   void drop_attributes(mount::Node) override {}
-  Task<void> grow(mount::Node, uint64_t, char) override { co_return; }
+  Task<void> grow(mount::Node, uint64_t) override { co_return; }
   Task<void> expire_names(std::vector<CachedName>) override { co_return; }
   Task<void> drop_name(CachedName) override { co_return; }
   void drop_listing(Ino) override {}
