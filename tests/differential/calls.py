@@ -3,6 +3,7 @@ import contextlib
 import fcntl
 import os
 import stat
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -13,6 +14,7 @@ from .program import split_path
 from .results import Error, Status, content
 
 MAPPING_BYTES = 4 * MIB
+GROWTH_SECONDS = 60
 FLOCKS = {"shared": fcntl.LOCK_SH, "exclusive": fcntl.LOCK_EX, "none": fcntl.LOCK_UN}
 RANGE_LOCKS = {"shared": fcntl.F_RDLCK, "exclusive": fcntl.F_WRLCK, "none": fcntl.F_UNLCK}
 SET_LOCK = {"posix": fcntl.F_SETLK, "ofd": fcntl.F_OFD_SETLK}
@@ -219,6 +221,19 @@ class Caller:
     def store(self, fd: str, data: int, size: int, offset: int) -> int:
         return self._mappings[fd].write(offset, content(data, size))
 
+    def store_at_end(self, fds: tuple[str, ...], way: str, end: int, last: bytes) -> dict[str, int]:
+        """Stores into each mapping as soon as its file has grown to `end`. The descriptor of a
+        mapping must have the name of its file. Returns how many bytes each one took."""
+        stored: dict[str, int] = {}
+        deadline = time.monotonic() + GROWTH_SECONDS
+        while len(stored) < len(fds) and time.monotonic() < deadline:
+            for fd in sorted(set(fds) - set(stored)):
+                path = self._mapped_from[fd]
+                if _size_by(way, self._files[path], path) == end:
+                    stored[fd] = self._mappings[fd].write(end - len(last), last)
+            os.sched_yield()
+        return stored
+
     def msync(self, fd: str) -> None:
         self._mappings[fd].sync()
 
@@ -226,6 +241,19 @@ class Caller:
         if self._mapped_from[fd] not in self._files:
             self.msync(fd)  # no close(2) follows that could make the pages durable
         self._mappings.pop(fd).unmap()
+
+
+def _size_by(way: str, file: int, path: str) -> int:
+    if way == "open":
+        os.close(os.open(path, os.O_RDONLY))
+    elif way == "list":
+        os.listdir()
+    elif way == "flock":
+        fcntl.flock(file, fcntl.LOCK_SH)
+        fcntl.flock(file, fcntl.LOCK_UN)
+    elif way == "SEEK_END":
+        return os.lseek(file, 0, os.SEEK_END)
+    return os.stat(path if way == "stat" else file).st_size
 
 
 def _listing(directory: int | str) -> dict[str, str]:

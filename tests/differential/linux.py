@@ -4,9 +4,11 @@ import fcntl
 import mmap
 import os
 import struct
+from pathlib import Path
 
 PAGE_BYTES = mmap.PAGESIZE
 SHOWS_SYSTEM_CALLS = os.path.exists("/proc/self/syscall")  # user-mode Linux does not
+IS_USER_MODE = "User Mode Linux" in Path("/proc/cpuinfo").read_text()
 AT_FDCWD = -100
 AT_SYMLINK_FOLLOW = 0x400
 OPEN_FLAGS = {name[2:]: getattr(os, name) for name in dir(os) if name.startswith("O_")}
@@ -61,7 +63,7 @@ class Mapping:
 
     def __init__(self, file: int, size: int, writable: bool) -> None:
         rights = mmap.PROT_READ | (mmap.PROT_WRITE if writable else 0)
-        self._size = ctypes.c_size_t(size)
+        self._size, self._writable = ctypes.c_size_t(size), writable
         self._address = _checked(
             _LIBC.mmap(None, self._size, rights, mmap.MAP_SHARED, file, ctypes.c_long(0)))
 
@@ -76,6 +78,11 @@ class Mapping:
             return os.pread(scratch.fileno(), count, 0)
 
     def write(self, offset: int, data: bytes) -> int:
+        # When user-mode Linux copies into a page that it is writing back, it may lose a byte.
+        if IS_USER_MODE and self._writable:
+            count = len(self.read(offset, len(data)))
+            ctypes.memmove(self._address + offset, data, count)
+            return count
         with open(os.memfd_create("bytes"), "r+b", buffering=0) as scratch:
             scratch.write(data)
             return os.preadv(scratch.fileno(), [self._window(offset, len(data))], 0)

@@ -8,6 +8,7 @@ from mounting import need_fuse
 from support import ROOT, Failed, test
 
 sys.path.append(os.path.join(ROOT, "tests"))
+from differential.growing_mappings import GrowingMappings  # noqa: E402
 from differential.no_space import NoSpace  # noqa: E402
 from differential.one_mount import OneMount  # noqa: E402
 from differential.runner import Mode, Runner  # noqa: E402
@@ -44,6 +45,11 @@ def random_calls_of_two_mounts_dfsctl_and_s3_keep_the_promises(t: Context) -> No
 @test
 def random_appends_of_two_mounts_reach_each_follower_once(t: Context) -> None:
     run_seeds(t, SharedLog, 10)
+
+
+@test
+def random_stores_into_files_that_another_mount_extends_lose_no_byte(t: Context) -> None:
+    run_seeds(t, GrowingMappings, 6)
 
 
 @test

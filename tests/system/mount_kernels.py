@@ -10,6 +10,7 @@ from mounting import need_fuse, opened
 from support import ROOT, Failed, check, check_equal, read_bytes, test, write_bytes
 
 sys.path.append(os.path.join(ROOT, "tests"))
+from differential.growing_mappings import GrowingMappings  # noqa: E402
 from differential.linux import PAGE_BYTES, SHOWS_SYSTEM_CALLS, Mapping  # noqa: E402
 from differential.one_mount import OneMount  # noqa: E402
 from differential.rig import PATIENT_HEADS  # noqa: E402
@@ -17,7 +18,7 @@ from differential.runner import Runner  # noqa: E402
 
 SEEDS = 2
 FULL_SEEDS = 50
-DIRTY_PAGES = 700  # the kernel sends 256 writes at once
+DIRTY_PAGES = 5000  # the kernel sends 4096 writes at once
 CAPABILITY = struct.pack("<5I", 0x02000000, 1, 0, 0, 0)
 
 
@@ -91,9 +92,9 @@ def pages_and_random_calls_are_right_on_this_kernel(t):
                      check_unlock_after_munmap, check_append_to_privileged_program):
             each(mode.rig.mounts["A"], mode.rig.mounts["B"])
         check_snapshots(cluster, mode.rig.mounts["A"], top)
-        runner = Runner(mode)
-        for seed in range(1, 1 + (FULL_SEEDS if t.full else SEEDS)):
-            if failure := runner.run_seed(seed):
-                raise Failed(f"--mode one-mount --seeds {seed}{' --write-back' * len(options)}\n"
-                             f"{failure}")
+        for kind in (mode, GrowingMappings(t, rig=mode.rig)):
+            for seed in range(1, 1 + (FULL_SEEDS if t.full else SEEDS)):
+                if failure := Runner(kind).run_seed(seed):
+                    raise Failed(f"--mode {kind.name} --seeds {seed}"
+                                 f"{' --write-back' * len(options)}\n{failure}")
     t.note(f"Linux {os.uname().release}")
