@@ -4,6 +4,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <sstream>
 #include <vector>
@@ -60,6 +61,13 @@ int64_t pid_of_proc_folder(const std::string& folder) {
   return proc_folder_of(pids[depth - 1]) == folder ? pids[depth - 1] : 0;
 }
 
+bool is_between_programs(const std::string& folder) {
+  const Result<std::string> text = read_whole_file(folder + "/status");
+  const size_t at = text ? text->find("\nVmExe:") : std::string::npos;
+  if (at == std::string::npos) return false;
+  return std::strtoull(text->c_str() + text->find(':', at) + 1, nullptr, 10) == 0;
+}
+
 uint64_t own_pid_namespace() {
   return pid_namespace_in("/proc/self");
 }
@@ -70,9 +78,9 @@ int64_t own_pid_for(uint64_t pid_namespace, int64_t pid) {
   for (std::filesystem::directory_iterator entry("/proc", error), end; entry != end;
        entry.increment(error)) {
     const std::string folder = entry->path();
-    if (pid_namespace_in(folder) != pid_namespace) continue;
     const std::vector<int64_t> pids = nested_pids_in(folder + "/status");
-    if (!pids.empty() && pids.back() == pid) return pid_of_proc_folder(folder);
+    if (pids.empty() || pids.back() != pid || is_between_programs(folder)) continue;
+    if (pid_namespace_in(folder) == pid_namespace) return pid_of_proc_folder(folder);
   }
   return 0;
 }

@@ -17,6 +17,11 @@ std::string proc_folder_of(int64_t pid);
 // The number by which system calls of this process know the one of that folder. 0: they do not.
 int64_t pid_of_proc_folder(const std::string& folder);
 
+// True while execve(2) has given the thread of that folder its new memory, but no code yet. Many
+// kernels close files then, and hold a lock that `syscall`, `stat`, `mem` and the links in the
+// folder need. So their reader may wait for a mount. `status` needs no lock.
+bool is_between_programs(const std::string& folder);
+
 // Names the namespace of this process for others on the machine. 0: not known.
 uint64_t own_pid_namespace();
 

@@ -283,6 +283,7 @@ std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail) {
   if (process.empty()) return SystemCall::unknown;
   std::map<std::string, std::string> status = status_of(pid);
   if (is_kernel_thread(status)) return SystemCall::not_repeated;
+  if (is_between_programs(process)) return SystemCall::other;
   std::ifstream file(process + "/syscall");
   std::string number;
   if (file >> number && number == "running") return std::nullopt;

@@ -19,7 +19,8 @@ bool is_dying(uint32_t pid);
 int exit_status_of_program(uint32_t pid);
 std::vector<uint32_t> groups_of_program(uint32_t pid);
 Credentials credentials_of_program(uint32_t pid, uint32_t uid, uint32_t owner);
-// Nothing if the thread has not begun to sleep yet. It may block, so it belongs on the pool.
+// Nothing if the thread has not begun to sleep yet. It needs no lock that this thread holds. But it
+// may wait for another thread of the program.
 std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail);
 
 }  // namespace dfs::mount
