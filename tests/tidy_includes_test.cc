@@ -120,6 +120,7 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/mount/fuse_",
      {"actors/mount/", "actors/client/", "broker/proc_folder.h", "broker/watching.h"},
      {"fuse_lowlevel"}},
+    {"actors/mount/lane_threads.", Words{"actors/mount/", "broker/watching.h"} + kSeams, {}},
     {"actors/mount/processes.", {"messages/", "actors/mount/", "broker/proc_folder.h"}, {}},
     {"actors/volumes/", Words{"messages/", "actors/client/", "actors/volumes/"} + kSeams, {}},
     {"actors/agent/", Words{"messages/", "actors/agent/"} + kSeams + kShared, {}},

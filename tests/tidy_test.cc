@@ -54,6 +54,8 @@ const std::vector<Exception> kActorExceptions = {
      "it runs on the pool"},
     {"actors/accounts/outside/web_identity.", words_of("std::mutex steady_clock"),
      "it runs on the pool"},
+    {"actors/mount/lane_threads.", words_of("std::mutex std::condition_variable"),
+     "a notice to the kernel may wait for a read, which needs the pool"},
     {"actors/table/rocks_files.", words_of("std::mutex std::condition_variable"),
      "RocksDB writes on threads of its own"},
     {"actors/table/rocks_table.", {"std::mutex"}, "flushes and checkpoints are made on the pool"},

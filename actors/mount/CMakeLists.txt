@@ -15,6 +15,7 @@ dfs_library(dfs_mount
   hidden_name.cc
   kernel_names.cc
   kernel_pages.cc
+  lane_threads.cc
   long_caches.cc
   lost_writes.cc
   mounted_file.cc

@@ -166,6 +166,14 @@ CommitQueue::Pointer CommitQueue::push(CommitWrites request) {
   return change;
 }
 
+// One file gets half of the memory at most, so a slow one holds up no other.
+bool CommitQueue::has_room() const {
+  const WriteMemory& all = common_.writes;
+  if (memory_ >= all.bytes_max / 2 || changes_.size() > kQueuedMax) return false;
+  return !all.is_full() ||
+         (all.has_reserve() && !is_stuck_ && memory_ < WriteMemory::kReserveBytesOfFile);
+}
+
 Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   WriteMemory& all = common_.writes;
   const Edit edit = call.append ? Edit::append : Edit::write;
@@ -180,10 +188,8 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   const ChangeOrigin origin = !call.of_mapping             ? common_.session.origin()
                               : of_dirty_pages.writer != 0 ? of_dirty_pages
                                                            : common_.session.confirmed();
-  // One file gets half of the memory at most, so a slow one holds up no other.
-  while (!second_half &&
-         (all.is_full() || memory_ >= all.bytes_max / 2 || changes_.size() > kQueuedMax)) {
-    if (all.is_full()) all.commit_all();
+  while (!second_half && !has_room()) {
+    if (all.is_full()) all.has_reserve() ? start_commit() : all.commit_all();
     DFS_AWAIT(all.freed.wait());
   }
   if (lock_losses != file_.lock_losses) co_return posix_error(EIO);
@@ -248,6 +254,8 @@ void CommitQueue::remove_first() {
   change.note = {};
   change.write_notes.clear();
   changes_.pop_front();
+  progressed_ = common_.bus.now();
+  is_stuck_ = false;
 }
 
 void CommitQueue::start_commit() {
@@ -298,10 +306,23 @@ Task<void> CommitQueue::flush_unless_stalled() {
   if (empty()) co_return;
   const Pointer last = changes_.back();
   if (last->unfinished_call <= common_.bus.now()) start_commit();
-  while (!last->outcome && stall_) {
+  while (!last->outcome && stall_ && !is_stuck_) {
     if (last->collecting) DFS_AWAIT(flush());
     if (!last->outcome) DFS_AWAIT(changed_.wait());
   }
+}
+
+bool CommitQueue::check_stuck(bool heads_answer, StuckWrites& all) {
+  const bool needs_nodes =
+      heads_answer && !empty() && !file_.is_committing() &&
+      (changes_.front()->uploading || changes_.front()->request.edit == Edit::rewrite);
+  if (!needs_nodes) progressed_ = common_.bus.now();
+  is_stuck_ = needs_nodes && (!stall_ || common_.bus.now() - progressed_ >= kStuckAfter);
+  if (!is_stuck_) return false;
+  all.bytes += memory_;
+  for (const Pointer& change : changes_) all.uploads += change->uploading ? 1 : 0;
+  changed_.notify();
+  return true;
 }
 
 void CommitQueue::tick() {
@@ -421,11 +442,14 @@ Task<Result<CommitWritesReply>> CommitQueue::commit(Pointer change) {
     if (is_small || reply.code() != Code::stale_map) co_return reply;
   }
   // Uploads that wait for their turn leave room for those that they wait for.
-  while (all.uploads >= (changes_.front() == change ? kUploadsMax : kUploadsMax / 2)) {
+  while (all.uploads >=
+         all.stuck.uploads + (changes_.front() == change ? kUploadsMax : kUploadsMax / 2)) {
     DFS_AWAIT(all.freed.wait());
   }
   ++all.uploads;
+  change->uploading = true;
   Result<CommitWritesReply> reply = DFS_AWAIT(upload(change));
+  change->uploading = false;
   --all.uploads;
   co_return reply;
 }
@@ -434,6 +458,12 @@ Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
   const auto source = std::make_shared<WrittenSource>(change->bytes);
   const SendWrites commit = [this, change](CommitWrites all) {
     return send(change, std::move(all));
+  };
+  TransferOptions options = common_.transfer_options();
+  uint64_t reached = 0;  // bytes that go out again are no progress
+  options.progress = [this, &reached](const auto& now) {
+    if (now.done_bytes > reached) progressed_ = common_.bus.now();
+    reached = std::max(reached, now.done_bytes);
   };
   bool was_kept = false;
   for (Backoff backoff = kUploadPauses;;) {
@@ -444,9 +474,8 @@ Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
     CommitWrites request = change->request;
     request.as = file_.with_permit(std::move(request.as));
     request.as.holder = common_.heads.leases.holder();
-    Result<CommitWritesReply> reply =
-        DFS_AWAIT(write_slices(common_.workbench(), source, request, file_.committed(),
-                               common_.transfer_options(), commit));
+    Result<CommitWritesReply> reply = DFS_AWAIT(
+        write_slices(common_.workbench(), source, request, file_.committed(), options, commit));
     if (reply || change->request.edit == Edit::rewrite) co_return reply;
     if (is_stale(reply.error()) && !was_kept) {
       const Result<void> kept = DFS_AWAIT(file_.keep());

@@ -54,7 +54,9 @@ class CommitQueue {
   bool is_writing() const { return memory_ > 0 || holds_attributes(); }
   // Why an upload waits for storage nodes.
   const Result<void>& stall() const { return stall_; }
-  // Like flush(), but it ends at a stall.
+  // Finds out whether the first change is stuck, and then adds what the queue holds to `all`.
+  bool check_stuck(bool heads_answer, StuckWrites& all);
+  // Like flush(), but it ends at a stall, or when the queue is stuck.
   Task<void> flush_unless_stalled();
   // The mount ends without the cluster.
   Task<void> rescue_all();
@@ -88,6 +90,7 @@ class CommitQueue {
     uint64_t last_end = 0;
     bool collecting = false;
     bool finishes = false;
+    bool uploading = false;
     bool retired = false;  // the file has it
     bool is_rescued = false;
     Instant begun;
@@ -116,6 +119,7 @@ class CommitQueue {
   void remove_first();
   void note(Queued& change);
   bool has(Edit edit) const;
+  bool has_room() const;
   bool is_collecting() const { return !empty() && changes_.back()->collecting; }
   void rewrite(uint64_t chunk);
   Task<void> run(Pointer change, std::shared_ptr<MountedFile> file);
@@ -144,6 +148,8 @@ class CommitQueue {
   Error failure_;
   Result<void> refused_attributes_;
   Result<void> stall_;
+  Instant progressed_ = common_.bus.now();
+  bool is_stuck_ = false;
   Signal changed_;
 };
 

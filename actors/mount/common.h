@@ -9,8 +9,26 @@
 
 namespace dfs::mount {
 
+// A read or an upload is stuck when the storage nodes have left it without progress for so long.
+inline constexpr Duration kStuckAfter = std::chrono::seconds(5);
+
+// What files with a stuck upload hold.
+struct StuckWrites {
+  uint64_t bytes = 0;
+  size_t uploads = 0;
+  bool operator==(const StuckWrites&) const = default;
+};
+
 // The writes that are not committed yet, of all files.
 struct WriteMemory {
+  // Beyond `bytes_max`, while stuck files fill that. Each further file may get stuck too, so it
+  // gets little.
+  static constexpr uint64_t kReserveBytes = 256 << 20;
+  static constexpr uint64_t kReserveBytesOfFile = 1 << 20;
+
+  bool has_reserve() const {
+    return stuck.bytes >= bytes_max / 8 && bytes < bytes_max + kReserveBytes;
+  }
   bool is_full() const { return bytes + tree.bytes() >= bytes_max && bytes >= bytes_max / 4; }
 
   const uint64_t bytes_max;
@@ -18,6 +36,7 @@ struct WriteMemory {
   uint64_t bytes = 0;
   size_t uploads = 0;
   uint64_t timed_commits = 0;  // they have left because their attributes could wait no longer
+  StuckWrites stuck = {};  // as of the last tick
   Signal freed = {};
   std::function<void()> commit_all = {};
 };

@@ -94,12 +94,15 @@ Task<void> FileSystem::tick() {
       common_.session.note();
       common_.session.notebook.trim();
     }
+    StuckWrites stuck;
     for (auto at = files_.begin(); at != files_.end();) {
       const FilePointer file = at->second;
       file->commits.tick();
+      file->check_stuck(!is_away(), stuck);
       retire_if_unused(file);
       at = files_.upper_bound(file->ino());
     }
+    if (std::exchange(common_.writes.stuck, stuck) != stuck) common_.writes.freed.notify();
   }
 }
 
@@ -217,13 +220,17 @@ Task<Result<InodeView>> FileSystem::attributes(Who who, Node node) {
 }
 
 // The kernel passes an answer that races with a drop on to the program, but keeps its own size.
-Task<Result<InodeView>> FileSystem::settled_attributes(Who who, Node node) {
+// That also lets ls(1) get past a file with a stuck read.
+Task<Result<InodeView>> FileSystem::settled_attributes(Who who, Node node, bool for_read) {
   DFS_AWAIT_VALUE(InodeView view, attributes(std::move(who), node));
   const FilePointer file = find_file(ino_in(node));
-  if (file && file->pages.node() == node && file->pages.lacks_size()) {
-    DFS_AWAIT(file->pages.settle());
+  if (!file || file->pages.node() != node) co_return view;
+  KernelPages& pages = file->pages;
+  if (pages.lacks_size()) {
+    DFS_AWAIT(pages.settle(for_read || pages.mappable > 0));
     view.lasts = {};
   }
+  if (!for_read && pages.has_stuck_read() && pages.drops()) common_.kernel.drop_attributes(node);
   co_return view;
 }
 

@@ -85,7 +85,7 @@ class FileSystem {
 
   Task<Result<InodeView>> attributes(Who who, Node node);
   // For stat(2): the same, once mappings reach up to that size. A truncation must not call it.
-  Task<Result<InodeView>> settled_attributes(Who who, Node node);
+  Task<Result<InodeView>> settled_attributes(Who who, Node node, bool for_read);
   // While the heads are away: the last answer about a directory. An exact mount has none.
   std::optional<InodeView> last_attributes(Ino directory);
   std::optional<InodeView> last_look_up(Ino directory, const std::string& name);

@@ -15,6 +15,9 @@ namespace dfs::mount {
 namespace {
 
 constexpr size_t kMessagesPerTurn = 16;
+// Reads into pages, writes of mappings and direct transfers. When so many wait for a dead node, the
+// kernel holds back those of all other files.
+constexpr unsigned kBackgroundCallsMax = 4096;
 constexpr Duration kStopPause = std::chrono::milliseconds(1);
 
 constexpr uint64_t kHasExpireOnly = uint64_t{1} << 35;  // early headers of Debian 12 lack it
@@ -43,8 +46,8 @@ void agree_on_features(void* user, fuse_conn_info* connection) {
   connection->want = wanted & connection->capable;
 #endif
   connection->max_write = kPartBytes;
-  connection->max_background = 256;
-  connection->congestion_threshold = 192;
+  connection->max_background = kBackgroundCallsMax;
+  connection->congestion_threshold = kBackgroundCallsMax / 4 * 3;
   // libfuse 3.14 does not pass these on. The second saves a question before each write.
   const uint64_t offered = features_in(device.message());
   device.more_features = offered & (FUSE_PARALLEL_DIROPS | FUSE_HANDLE_KILLPRIV_V2);
@@ -94,7 +97,11 @@ Result<void> FuseCall::answer(Result<void> outcome) const {
 void FuseCall::start(const char* what, Answered flow) const {
   const auto pid = static_cast<uint32_t>(fuse_req_ctx(request)->pid);
   const auto fail = [unanswered = request](int error) { fuse_reply_err(unanswered, error); };
-  device.calls.start(id, {what, pid, ino, fail}, std::move(flow));
+  const bool of_mapping =
+      reinterpret_cast<const fuse_in_header*>(device.message())->opcode == FUSE_WRITE &&
+      (argument<fuse_write_in>().write_flags & FUSE_WRITE_CACHE) != 0;
+  device.calls.start(id, {what, pid, ino, fail, fuse_req_ctx(request)->uid, of_mapping},
+                     std::move(flow));
 }
 
 FuseDevice::FuseDevice(Client& client, Watching& watching, MountSettings settings, Keeping keeping,
@@ -176,8 +183,7 @@ Result<void> FuseDevice::connect(const Attachment& attachment) {
 
 Task<Result<void>> FuseDevice::stop() {
   // A notice may wait for a call, and its thread uses the descriptor.
-  for (calls.fail_all(ENOTCONN); page_notices_ + append_notices_ + name_notices_ > 0;
-       calls.fail_all(ENOTCONN)) {
+  for (calls.fail_all(ENOTCONN); !notices_.is_idle(); calls.fail_all(ENOTCONN)) {
     DFS_AWAIT(sleep(bus_, kStopPause));
   }
   watching_.unwatch(std::exchange(descriptor_, -1));

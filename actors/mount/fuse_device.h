@@ -8,6 +8,7 @@
 #include "actors/mount/attachment.h"
 #include "actors/mount/file_system.h"
 #include "actors/mount/kept/kernel_calls.h"
+#include "actors/mount/lane_threads.h"
 #include "actors/mount/past_handles.h"
 #include "actors/mount/waiting_calls.h"
 #include "broker/watching.h"
@@ -16,7 +17,7 @@ struct fuse_session;
 
 namespace dfs::mount {
 
-// Lives on the thread of the client. It starts no thread: /dev/fuse lies in the client's poll loop.
+// Lives on the thread of the client. /dev/fuse lies in the client's poll loop.
 class FuseDevice : public Kernel {
  public:
   // `unmounted` is called when the kernel has ended the connection.
@@ -79,12 +80,12 @@ class FuseDevice : public Kernel {
   void repeat(uint64_t id);
 
   Task<void> drop_listing_now(Ino directory);
-  Task<void> notify(size_t& running, size_t limit, std::function<void(fuse_session*)> notice);
+  Task<void> notify(LaneThreads::LaneId lane, std::function<void(fuse_session*)> notice);
 
   Bus& bus_;
   Watching& watching_;
   const std::function<void()> unmounted_;
-  std::shared_ptr<fuse_session> session_;  // shared with notices on the pool
+  std::shared_ptr<fuse_session> session_;  // shared with the threads of notices
   int descriptor_ = -1;                    // while it is watched
   const Keeping keeping_;
   KernelCalls kernel_calls_{system.common().session.notebook};
@@ -94,9 +95,8 @@ class FuseDevice : public Kernel {
   bool is_mute_ = false;
   std::vector<uint64_t> held_back_;  // until the end of the takeover
   Signal taken_over_;
-  size_t page_notices_ = 0;
-  size_t append_notices_ = 0;
-  size_t name_notices_ = 0;
+  LaneThreads notices_{bus_, watching_};
+  LaneThreads looks_{bus_, watching_};  // into /proc
   std::set<Ino> dropping_listings_;
 };
 

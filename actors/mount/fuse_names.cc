@@ -61,7 +61,8 @@ Answered get_attributes(FuseCall call, fuse_file_info* file) {
     const std::optional<InodeView> last = call.system.last_attributes(call.ino);
     return last && call.answer_attributes(*last).ok();
   });
-  DFS_AWAIT_VALUE(const InodeView view, call.system.settled_attributes(call.who(), call.node));
+  DFS_AWAIT_VALUE(const InodeView view,
+                  call.system.settled_attributes(call.who(), call.node, file != nullptr));
   co_return call.answer_attributes(view);
 }
 

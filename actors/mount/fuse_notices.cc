@@ -11,12 +11,14 @@ namespace dfs::mount {
 
 namespace {
 
-// A notice may wait for a read, and the read needs the pool too. A notice about a name may wait for
-// a call that waits for a notice about pages.
-constexpr size_t kPageNoticesMax = 2;
-constexpr size_t kAppendNoticesMax = 1;
-constexpr size_t kNameNoticesMax = 1;
-constexpr Duration kNoticePause = std::chrono::milliseconds(1);
+// A notice about pages may wait for a read or a write of its file. That write may wait for a notice
+// about its append. A notice about a name may wait for any call in its directory.
+enum LaneKind : uint8_t { kPagesOfFile, kAppendsOfFile, kNamesInDirectory, kThreadOfProgram };
+
+constexpr Duration kLookPause = std::chrono::milliseconds(1);
+// Another thread of the program may hold the lock of its memory while it waits for this mount.
+constexpr Duration kLookWaitMax = std::chrono::seconds(5);
+constexpr size_t kLooksAtThreadMax = 64;  // at once
 constexpr int kLooksAtProgramMax = 1000;
 
 // The function of libfuse for this has other arguments in each version. A kernel that does not know
@@ -38,21 +40,17 @@ std::function<void(fuse_session*)> dropping(Node node, FileRange range) {
   };
 }
 
+Task<void> run_in(LaneThreads& threads, LaneThreads::LaneId lane, std::function<void()> work) {
+  Completion<bool> ended;
+  threads.start(lane, std::move(work), [fire = ended.fire()] { fire(true); });
+  [[maybe_unused]] const bool done = co_await ended;
+}
+
 }  // namespace
 
-// It runs on the pool, because it may wait for a request that this thread must answer.
-Task<void> FuseDevice::notify(size_t& running, size_t limit,
-                              std::function<void(fuse_session*)> notice) {
-  while (session_) {
-    if (running < limit) {
-      ++running;
-      const Result<void> ran =
-          DFS_AWAIT(run(bus_, [session = session_, notice] { notice(session.get()); }));
-      --running;
-      if (ran) break;
-    }
-    DFS_AWAIT(sleep(bus_, kNoticePause));
-  }
+Task<void> FuseDevice::notify(LaneThreads::LaneId lane, std::function<void(fuse_session*)> notice) {
+  if (!session_) co_return;
+  DFS_AWAIT(run_in(notices_, lane, [session = session_, notice] { notice(session.get()); }));
 }
 
 void FuseDevice::drop_attributes(Node node) {
@@ -60,18 +58,18 @@ void FuseDevice::drop_attributes(Node node) {
 }
 
 Task<void> FuseDevice::drop_pages(Node node, FileRange range) {
-  return notify(page_notices_, kPageNoticesMax, dropping(node, range));
+  return notify({kPagesOfFile, node}, dropping(node, range));
 }
 
 Task<void> FuseDevice::drop_appended(Node node, FileRange range) {
-  return notify(append_notices_, kAppendNoticesMax, dropping(node, range));
+  return notify({kAppendsOfFile, node}, dropping(node, range));
 }
 
 // No notice sets the size. But the kernel raises it for a store behind the end, before it copies
 // the bytes. A real byte would overwrite what a program has just stored into a mapping, and an
 // empty store has no effect. So this byte has no address, and the notice ends with EFAULT.
 Task<void> FuseDevice::grow(Node node, uint64_t size) {
-  return notify(page_notices_, kPageNoticesMax, [node, size](fuse_session* session) {
+  return notify({kPagesOfFile, node}, [node, size](fuse_session* session) {
     fuse_notify_store_out store{node, size - 1, 1, 0};
     fuse_out_header header{sizeof header + sizeof store + 1, FUSE_NOTIFY_STORE, 0};
     const std::array<iovec, 3> parts = {
@@ -81,15 +79,26 @@ Task<void> FuseDevice::grow(Node node, uint64_t size) {
 }
 
 Task<void> FuseDevice::expire_names(std::vector<CachedName> names) {
-  for (CachedName& name : names) name.directory = id_of(name.directory);
-  return notify(name_notices_, kNameNoticesMax, [names = std::move(names)](fuse_session* session) {
-    for (const CachedName& name : names) send_expiry(session, name.directory, name.name);
-  });
+  if (!session_ || names.empty()) co_return;
+  std::map<uint64_t, std::vector<std::string>> by_directory;
+  for (CachedName& name : names)
+    by_directory[id_of(name.directory)].push_back(std::move(name.name));
+  Completion<bool> ended;
+  const auto count = [left = std::make_shared<size_t>(by_directory.size()), fire = ended.fire()] {
+    if (--*left == 0) fire(true);
+  };
+  for (const auto& each : by_directory) {
+    const auto expire = [session = session_, each] {
+      for (const std::string& name : each.second) send_expiry(session.get(), each.first, name);
+    };
+    notices_.start({kNamesInDirectory, each.first}, expire, count);
+  }
+  [[maybe_unused]] const bool done = co_await ended;
 }
 
 Task<void> FuseDevice::drop_name(CachedName name) {
   name.directory = id_of(name.directory);
-  return notify(name_notices_, kNameNoticesMax, [name = std::move(name)](fuse_session* session) {
+  return notify({kNamesInDirectory, name.directory}, [name](fuse_session* session) {
     fuse_lowlevel_notify_inval_entry(session, name.directory, name.name.c_str(), name.name.size());
   });
 }
@@ -105,13 +114,25 @@ Task<void> FuseDevice::drop_listing_now(Ino directory) {
 }
 
 Task<SystemCall> FuseDevice::call_of(uint32_t pid, Trail trail) {
-  const auto call = std::make_shared<std::optional<SystemCall>>();
+  const LaneThreads::LaneId lane{kThreadOfProgram, pid};
   for (int looks = 0; looks < kLooksAtProgramMax; ++looks) {
-    (void)DFS_AWAIT(run(bus_, [call, pid, trail] { *call = call_of_program(pid, trail); }));
-    if (*call) break;
-    DFS_AWAIT(sleep(bus_, kNoticePause));
+    if (looks_.works_in(lane) >= kLooksAtThreadMax) break;
+    const auto found = std::make_shared<std::optional<SystemCall>>();
+    Completion<bool> ended;
+    const Bus::TimerId timer = bus_.after(kLookWaitMax, [fire = ended.fire()] { fire(false); });
+    looks_.start(
+        lane, [found, pid, trail] { *found = call_of_program(pid, trail); },
+        [fire = ended.fire()] { fire(true); });
+    const bool in_time = co_await ended;
+    bus_.cancel(timer);
+    if (!in_time) {
+      bus_.log(Level::warn, "/proc does not answer", {{"pid", pid}});
+      break;
+    }
+    if (*found) co_return **found;
+    DFS_AWAIT(sleep(bus_, kLookPause));
   }
-  co_return call->value_or(SystemCall::unknown);
+  co_return SystemCall::unknown;
 }
 
 std::vector<uint32_t> FuseDevice::groups_of(uint32_t pid) {

@@ -76,7 +76,7 @@ bool FuseDevice::hold_back(std::span<const char> message) {
                           header.opcode != FUSE_INTERRUPT;
   if (has_waiter) {
     const auto fail = [this, id](int error) { refuse(id, error); };
-    calls.start(id, {"takeover", header.pid, ino_in(node_of(header.nodeid)), fail},
+    calls.start(id, {"takeover", header.pid, ino_in(node_of(header.nodeid)), fail, header.uid},
                 wait_for(taken_over_));
   }
   return true;

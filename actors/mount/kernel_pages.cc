@@ -88,13 +88,15 @@ Payload KernelPages::stored_part(uint64_t offset, const Payload& bytes) {
   return bytes.slice(0, std::min(inside, stored));
 }
 
-Task<void> KernelPages::settle() {
+Task<void> KernelPages::settle(bool despite_stuck_read) {
   if (too_short_) {
     must_grow_ = true;
     drop();
   }
   const uint64_t wanted = drops_wanted_;
-  while (drops_done_ < wanted) DFS_AWAIT(dropped_.wait());
+  while (drops_done_ < wanted && (despite_stuck_read || !has_stuck_read_)) {
+    DFS_AWAIT(dropped_.wait());
+  }
 }
 
 Task<void> KernelPages::collect_dirty(uint64_t offset) {
@@ -118,15 +120,22 @@ Task<void> KernelPages::await_dirty_writes() {
   dirty_writes_awaited_ = dirty_writes_ended_;
 }
 
+bool KernelPages::check_stuck_read(bool heads_answer) {
+  has_stuck_read_ = heads_answer && !running_reads_->empty() &&
+                    common_.bus.now() - running_reads_->begin()->second >= kStuckAfter;
+  if (has_stuck_read_) dropped_.notify();
+  return has_stuck_read_;
+}
+
 KernelPages::Read::Read(KernelPages& pages, const FileRange& range)
     : bus_(pages.common_.bus), running_(pages.running_reads_), number_(++pages.reads_) {
-  running_->insert(number_);
+  running_->emplace(number_, bus_.now());
   pages.former_ends.forget(range);
   pages.read_until_ = std::max(pages.read_until_, range.end());
 }
 
 Task<void> KernelPages::Read::follow_earlier_reads() const {
-  while (*running_->begin() < number_) DFS_AWAIT(sleep(bus_, kReadPause));
+  while (running_->begin()->first < number_) DFS_AWAIT(sleep(bus_, kReadPause));
 }
 
 Task<void> KernelPages::hide_append(FileRange range, bool cached, bool has_readers) {

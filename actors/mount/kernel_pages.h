@@ -1,8 +1,8 @@
 // What the kernel has of one open file: pages and a size. This class keeps both right.
 #pragma once
 
+#include <map>
 #include <memory>
-#include <set>
 
 #include "actors/mount/common.h"
 #include "actors/mount/former_ends.h"
@@ -23,7 +23,10 @@ class KernelPages {
   void drop(bool longer = false);
   bool drops() const { return drops_done_ < drops_wanted_; }
   // Waits until the kernel has no older bytes and no smaller size than drop() was told of.
-  Task<void> settle();
+  Task<void> settle(bool despite_stuck_read = true);
+  // An answer with another size makes the kernel drop the pages too. Its caller would then wait for
+  // the reads, and may hold the lock of the directory.
+  bool drop_waits_for_reads() const { return drops() && !running_reads_->empty(); }
   // True if a program must not hear of the size before settle(). Its mapping would end earlier.
   bool lacks_size() const { return is_growing_ || (too_short_ && !has_cached_appends_); }
   // The part of a write of dirty pages that belongs into the file.
@@ -45,6 +48,10 @@ class KernelPages {
     KernelPages& pages_;
   };
 
+  using RunningReads = std::map<uint64_t, Instant>;  // by their numbers: since when
+  bool has_stuck_read() const { return has_stuck_read_; }
+  bool check_stuck_read(bool heads_answer);  // at each tick
+
   // A read of the kernel, until its answer.
   class Read {
    public:
@@ -58,7 +65,7 @@ class KernelPages {
 
    private:
     Bus& bus_;
-    std::shared_ptr<std::set<uint64_t>> running_;
+    std::shared_ptr<RunningReads> running_;
     uint64_t number_;
   };
 
@@ -90,11 +97,12 @@ class KernelPages {
   bool too_short_ = false;  // the kernel's size may be smaller than the file
   bool must_grow_ = false;
   bool is_growing_ = false;
+  bool has_stuck_read_ = false;
   bool appended_ = false;
   bool has_cached_appends_ = false;
   uint64_t reads_ = 0;
   // The end of a mount may cancel a read after its file is gone.
-  std::shared_ptr<std::set<uint64_t>> running_reads_ = std::make_shared<std::set<uint64_t>>();
+  std::shared_ptr<RunningReads> running_reads_ = std::make_shared<RunningReads>();
   uint64_t read_until_ = 0;
   uint64_t dirty_writes_begun_ = 0;
   uint64_t dirty_writes_ended_ = 0;

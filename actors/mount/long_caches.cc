@@ -11,7 +11,8 @@ constexpr Duration kLentAtLeast = std::chrono::minutes(1);  // before a file mak
 constexpr Duration kSecondNotice = std::chrono::milliseconds(300);
 constexpr size_t kAttributesAtOnce = 1024;
 constexpr size_t kNamesAtOnce = 256;
-constexpr Duration kNamesPause = std::chrono::milliseconds(2);  // for the notices of calls
+constexpr Duration kNamesPause = std::chrono::milliseconds(2);   // for the notices of calls
+constexpr Duration kNamesWait = std::chrono::milliseconds(100);  // then the next ones go ahead
 
 }  // namespace
 
@@ -90,19 +91,23 @@ Task<void> LongCaches::expire_names() {
       next.pop_back();
       if (next.empty()) endings_.pop_front();
     }
-    std::vector<CachedName> names;
-    for (const Ino ino : inos) {
-      common_.kernel.drop_attributes(ino);
-      for (CachedName& name : names_.aliases_of({0, "", ino})) names.push_back(std::move(name));
-    }
-    const Instant asked = common_.bus.now();
-    if (!names.empty()) DFS_AWAIT(common_.kernel.expire_names(names));
-    for (const CachedName& name : names) names_.expired(name, asked);
-    for (const Ino ino : inos) {
-      if (--overdue_[ino] == 0) overdue_.erase(ino);
-    }
+    DFS_AWAIT(common_.wait_at_most(kNamesWait, expire_names_of(std::move(inos))));
   }
   expiring_ = false;
+}
+
+Task<void> LongCaches::expire_names_of(std::vector<Ino> inos) {
+  std::vector<CachedName> names;
+  for (const Ino ino : inos) {
+    common_.kernel.drop_attributes(ino);
+    for (CachedName& name : names_.aliases_of({0, "", ino})) names.push_back(std::move(name));
+  }
+  const Instant asked = common_.bus.now();
+  if (!names.empty()) DFS_AWAIT(common_.kernel.expire_names(names));
+  for (const CachedName& name : names) names_.expired(name, asked);
+  for (const Ino ino : inos) {
+    if (--overdue_[ino] == 0) overdue_.erase(ino);
+  }
 }
 
 bool LongCaches::begin_listing(Ino directory) {

@@ -46,6 +46,7 @@ class LongCaches {
   bool has_room();
   Task<void> drop_attributes(std::vector<Ino> inos);
   Task<void> expire_names();
+  Task<void> expire_names_of(std::vector<Ino> inos);
 
   MountCommon& common_;
   KernelNames& names_;

@@ -162,6 +162,27 @@ Task<void> MountedFile::commit_all() {
   DFS_AWAIT(commits.flush());
 }
 
+Task<void> MountedFile::commit_unless_stuck() {
+  if (pages.mappable > 0 && !is_stuck_) {
+    const auto done = std::make_shared<bool>(false);
+    common_.background.spawn(collect_dirty(done, shared_from_this()));
+    while (!*done && !is_stuck_) DFS_AWAIT(changed_.wait());
+  }
+  DFS_AWAIT(commits.flush_unless_stalled());
+}
+
+Task<void> MountedFile::collect_dirty(std::shared_ptr<bool> done, std::shared_ptr<MountedFile>) {
+  DFS_AWAIT(pages.collect_dirty());
+  *done = true;
+  changed_.notify();
+}
+
+void MountedFile::check_stuck(bool heads_answer, StuckWrites& all) {
+  const bool cannot_read = pages.check_stuck_read(heads_answer);
+  is_stuck_ = commits.check_stuck(heads_answer, all) || cannot_read;
+  if (is_stuck_) changed_.notify();
+}
+
 void MountedFile::opened_by(const Caller& as, bool reads) {
   if (handles == 0 || reads) reader = as;
   if (as.permit.mount != 0) {

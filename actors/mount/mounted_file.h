@@ -42,6 +42,9 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   Task<Result<uint64_t>> seek(uint64_t offset, bool data);
   // Commits all that programs have written, also through mappings.
   Task<void> commit_all();
+  // The same for a call about other files. It waits for no read or upload that is stuck.
+  Task<void> commit_unless_stuck();
+  void check_stuck(bool heads_answer, StuckWrites& all);  // at each tick
 
   // The caller has opened the file. Later requests of the same user show its permit.
   void opened_by(const Caller& as, bool reads);
@@ -61,6 +64,7 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   Caller with_permit(Caller as) const;
 
   // For the queue. While a commit is under way, a new version may be this mount's or another's.
+  bool is_committing() const { return committing_; }
   void begin_commit() { committing_ = true; }
   void end_commit(const CommitWrites& request, const Result<CommitWritesReply>& reply,
                   Instant asked);
@@ -96,6 +100,7 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
  private:
   Task<Result<SliceList>> ask_slices(FileRange range);
   void begin_generation();
+  Task<void> collect_dirty(std::shared_ptr<bool> done, std::shared_ptr<MountedFile> file);
 
   MountCommon& common_;
   InodeInfo info_;
@@ -105,6 +110,7 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   std::vector<std::weak_ptr<Generation>> earlier_;
   std::map<uint32_t, OpenPermit> permits_;  // by user
   bool committing_ = false;
+  bool is_stuck_ = false;
   uint64_t commits_ended_ = 0;
   std::optional<KnownInode> heard_;  // during the commit
   MountId kept_by_ = 0;

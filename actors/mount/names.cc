@@ -22,6 +22,10 @@ InodeView FileSystem::with_name(InodeView view, Ino directory, const std::string
   }
   view.name_lasts = kernel_names_.add(directory, name, view.info, view.lasts);
   note_size(view);
+  if (const FilePointer file = find_file(view.info.ino);
+      file && file->pages.drop_waits_for_reads()) {
+    common_.kernel.drop_attributes(view.node);  // so the kernel ignores those of this answer
+  }
   return view;
 }
 
@@ -131,7 +135,7 @@ Task<Result<void>> FileSystem::commit_before_naming(Ino ino) {
     DFS_AWAIT(file->commit_all());
     DFS_CO_CHECK(file->commits.take_unreported());
   }
-  for (const FilePointer& file : others) DFS_AWAIT(file->commits.flush());
+  for (const FilePointer& file : others) DFS_AWAIT(file->commits.flush_unless_stalled());
   co_return Result<void>();
 }
 

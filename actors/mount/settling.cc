@@ -21,8 +21,7 @@ Task<Result<void>> FileSystem::sync_directory(Ino directory) {
   };
   for (const auto& each : written) {
     const FilePointer file = each.first;
-    DFS_AWAIT(file->pages.collect_dirty());
-    DFS_AWAIT(is_inside(file) ? file->commits.flush() : file->commits.flush_unless_stalled());
+    DFS_AWAIT(is_inside(file) ? file->commit_all() : file->commit_unless_stuck());
   }
   DFS_AWAIT_OK(common_.heads.barrier());
   const Result<void> lost = common_.heads.losses.state_at(directory);

@@ -5,8 +5,16 @@
 namespace dfs::mount {
 
 namespace {
+
 constexpr Duration kLookPeriod = std::chrono::milliseconds(250);
+constexpr size_t kProgramsPerLook = 256;  // on average; each costs a read of /proc
+
+size_t calls_in(const std::map<uint64_t, size_t>& counts, uint64_t key) {
+  const auto found = counts.find(key);
+  return found == counts.end() ? 0 : found->second;
 }
+
+}  // namespace
 
 WaitingCalls::WaitingCalls(Bus& bus, Duration patience,
                            std::function<ProgramState(uint32_t)> state_of)
@@ -14,18 +22,32 @@ WaitingCalls::WaitingCalls(Bus& bus, Duration patience,
   look_after(kLookPeriod);
 }
 
+bool WaitingCalls::has_room_for(const WaitingCall& call) const {
+  return calls_.size() < kCallsMax && calls_in(calls_of_user_, call.uid) < kCallsOfUserMax &&
+         calls_in(calls_of_inode_, call.ino) < kCallsOfInodeMax;
+}
+
 void WaitingCalls::start(uint64_t id, WaitingCall call, Task<Result<void>> flow) {
   ended_.clear();
-  if (calls_.size() >= kCallsMax) return call.fail(EAGAIN);
+  if (!call.of_mapping && !has_room_for(call)) return call.fail(EAGAIN);
+  ++calls_of_user_[call.uid];
+  ++calls_of_inode_[call.ino];
   RunningCall& running = *(calls_[id] = std::make_unique<RunningCall>());
   static_cast<WaitingCall&>(running) = std::move(call);
   running.since = bus_.now();
   running.scope.spawn(run(id, std::move(flow)));
 }
 
+std::unique_ptr<WaitingCalls::RunningCall> WaitingCalls::take(uint64_t id) {
+  std::unique_ptr<RunningCall> call = std::move(calls_.extract(id).mapped());
+  if (--calls_of_user_[call->uid] == 0) calls_of_user_.erase(call->uid);
+  if (--calls_of_inode_[call->ino] == 0) calls_of_inode_.erase(call->ino);
+  return call;
+}
+
 Task<void> WaitingCalls::run(uint64_t id, Task<Result<void>> flow) {
   const Result<void> outcome = co_await flow;
-  const WaitingCall& call = *ended_.emplace_back(std::move(calls_.extract(id).mapped()));
+  const WaitingCall& call = *ended_.emplace_back(take(id));
   if (outcome) co_return;
   const int error = errno_of(outcome.error());
   if (error == EIO || error == EKEYEXPIRED) {
@@ -39,6 +61,7 @@ void WaitingCalls::interrupt(uint64_t id) {
   const auto found = calls_.find(id);
   if (found == calls_.end()) return;
   found->second->interrupted = true;
+  found->second->next_look = {};
   if (found->second->sleeps) look_after(Duration::zero());
 }
 
@@ -54,11 +77,13 @@ void WaitingCalls::set_stand_in(uint64_t id, std::function<bool()> stand_in) {
 }
 
 // Programs do not expect EINTR from a disk. So an ordinary signal ends only the wait for a lock.
-int WaitingCalls::reason_to_end(const WaitingCall& call) const {
+int WaitingCalls::reason_to_end(RunningCall& call) const {
   if (call.sleeps) return call.interrupted ? EINTR : 0;
   const Duration waited = bus_.now() - call.since;
   if (waited >= patience_) return EIO;
-  if (waited < kGrace) return 0;
+  if (waited < kGrace || bus_.now() < call.next_look) return 0;
+  call.next_look =
+      bus_.now() + kLookPeriod * static_cast<int64_t>(calls_.size() / kProgramsPerLook);
   const ProgramState state = state_of_(call.pid);
   // The kernel tells only of the first signal, and not which one it is.
   const bool may_be_dying =
@@ -68,7 +93,7 @@ int WaitingCalls::reason_to_end(const WaitingCall& call) const {
 }
 
 void WaitingCalls::end(uint64_t id, int error) {
-  const std::unique_ptr<RunningCall> call = std::move(calls_.extract(id).mapped());
+  const std::unique_ptr<RunningCall> call = take(id);
   if (error == EIO) {
     bus_.log(Level::error, "a call waited too long", {{"call", call->what}, {"ino", call->ino}});
   }
@@ -80,8 +105,8 @@ void WaitingCalls::look() {
   look_after(kLookPeriod);
   for (auto at = calls_.begin(); at != calls_.end();) {
     const uint64_t id = at->first;
-    if (const RunningCall& call = *at->second; call.stand_in && call.stand_in()) {
-      calls_.erase(at);
+    if (RunningCall& call = *at->second; call.stand_in && call.stand_in()) {
+      take(id);
     } else if (const int error = reason_to_end(call); error != 0) {
       end(id, error);
     }

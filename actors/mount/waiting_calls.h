@@ -23,13 +23,18 @@ class WaitingCalls {
  public:
   static constexpr Duration kGrace = std::chrono::seconds(1);  // for a program that is told to end
   static constexpr Duration kExitGrace = std::chrono::seconds(10);
-  static constexpr size_t kCallsMax = 16 * 1024;  // further ones fail with EAGAIN
+  // Further calls fail with EAGAIN.
+  static constexpr size_t kCallsMax = 16 * 1024;
+  static constexpr size_t kCallsOfUserMax = kCallsMax / 4 * 3;
+  static constexpr size_t kCallsOfInodeMax = kCallsMax / 2;
 
   struct WaitingCall {
     const char* what = "";
     uint32_t pid = 0;
     Ino ino = 0;
     std::function<void(int)> fail;  // answers with an errno
+    uint32_t uid = 0;
+    bool of_mapping = false;  // a refusal would lose its bytes, so only the kernel limits these
     Instant since = {};
     bool interrupted = false;
     bool sleeps = false;  // for a lock: any signal ends that, and no patience does
@@ -50,10 +55,13 @@ class WaitingCalls {
 
  private:
   struct RunningCall : WaitingCall {
+    Instant next_look = {};  // at its program
     TaskScope scope;
   };
+  bool has_room_for(const WaitingCall& call) const;
+  std::unique_ptr<RunningCall> take(uint64_t id);
   Task<void> run(uint64_t id, Task<Result<void>> flow);
-  int reason_to_end(const WaitingCall& call) const;
+  int reason_to_end(RunningCall& call) const;
   void end(uint64_t id, int error);
   void look();
   void look_after(Duration delay);
@@ -63,6 +71,8 @@ class WaitingCalls {
   const std::function<ProgramState(uint32_t)> state_of_;
   std::map<uint64_t, std::unique_ptr<RunningCall>> calls_;
   std::vector<std::unique_ptr<RunningCall>> ended_;  // a flow cannot destroy its own scope
+  std::map<uint64_t, size_t> calls_of_user_;
+  std::map<uint64_t, size_t> calls_of_inode_;
   Bus::TimerId timer_ = 0;
 };
 

@@ -115,7 +115,7 @@ class Worker {
     pthread_sigmask(SIG_BLOCK, &ending_, nullptr);
     load_all_libraries();
     allow_many_files();
-    // The session gets a thread for each job. Notices to the kernel may block four of them.
+    // The session gets a thread for each job.
     if (context_.options.jobs < 6) context_.options.jobs = 6;
     Session& session = context_.session();
     if (!session.ready()) return refuse_mount(session.ready().error());

@@ -6,6 +6,7 @@ dfs_test_suite(mount
   fencing_test.cc
   former_ends_test.cc
   kernel_names_test.cc
+  lane_threads_test.cc
   leases_test.cc
   losses_test.cc
   mount_session_test.cc

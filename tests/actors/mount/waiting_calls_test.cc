@@ -15,8 +15,9 @@ struct StuckCall {
     co_await std::suspend_always();
     co_return Result<void>();
   }
-  void start(uint64_t id) {
-    calls.start(id, {"read", 1, 1, [this](int number) { error = number; }}, hang());
+  void start(uint64_t id, Ino ino = 1, uint32_t uid = 0, bool of_mapping = false) {
+    calls.start(id, {"read", 1, ino, [this](int number) { error = number; }, uid, of_mapping},
+                hang());
   }
   void check_ends(Duration after, int with) {
     constexpr Duration kLastMoment = std::chrono::milliseconds(1);
@@ -30,7 +31,11 @@ struct StuckCall {
   FakeBus bus;
   ProgramState state = ProgramState::running;
   int error = 0;
-  WaitingCalls calls{bus, kTestPatience, [this](uint32_t) { return state; }};
+  size_t looks = 0;
+  WaitingCalls calls{bus, kTestPatience, [this](uint32_t) {
+                       ++looks;
+                       return state;
+                     }};
 };
 
 TEST_CASE_FIXTURE(StuckCall, "waiting calls: a stand-in that has answered ends the call") {
@@ -74,11 +79,32 @@ TEST_CASE_FIXTURE(StuckCall, "waiting calls: only a signal ends the wait for a l
   CHECK(error == EINTR);
 }
 
-TEST_CASE_FIXTURE(StuckCall, "waiting calls: their number has a limit") {
-  for (uint64_t id = 2; id <= WaitingCalls::kCallsMax; ++id) start(id);
-  CHECK(error == 0);
-  start(0);
-  CHECK(error == EAGAIN);
+TEST_CASE_FIXTURE(StuckCall, "waiting calls: a file, a user and the mount each have a limit") {
+  uint64_t id = 1;
+  const auto fill = [&](Ino ino, uint32_t uid) {
+    for (error = 0; error == 0;) start(++id, ino, uid);
+    CHECK(error == EAGAIN);
+    return calls.list().size();
+  };
+  for (int round = 0; round < 2; ++round) {
+    CHECK(fill(1, 0) == WaitingCalls::kCallsOfInodeMax);
+    CHECK(fill(2, 0) == WaitingCalls::kCallsOfUserMax);
+    CHECK(fill(3, 1000) == WaitingCalls::kCallsMax);
+    start(++id, 1, 0, true);
+    CHECK(calls.list().size() == WaitingCalls::kCallsMax + 1);
+    calls.fail_all(ENOTCONN);
+  }
+}
+
+TEST_CASE_FIXTURE(StuckCall, "waiting calls: a crowd gets fewer looks, but a signal gets one") {
+  constexpr size_t kCrowd = 4096;
+  for (uint64_t id = 2; id <= kCrowd; ++id) start(id);
+  bus.advance(3 * WaitingCalls::kGrace);
+  CHECK(looks == kCrowd);
+  state = ProgramState::told_to_end;
+  calls.interrupt(7);
+  bus.advance(WaitingCalls::kGrace);
+  CHECK(calls.list().size() == kCrowd - 1);
 }
 
 }  // namespace
