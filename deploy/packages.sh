@@ -38,7 +38,7 @@ deeper=(
   wget xfsprogs btrfs-progs tshark prometheus fio zsh fish default-jdk-headless
   samba samba-vfs-modules smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
   awscli s3cmd rclone restic litmus cadaver davfs2 postgresql
-  socat nginx caddy user-mode-linux busybox-static nftables
+  socat nginx caddy user-mode-linux busybox-static nftables qemu-system-x86 xz-utils
 )
 
 wanted=("${build[@]}")
