@@ -212,6 +212,7 @@ def wait_for_room(cluster: Cluster) -> None:
 
 class NoSpace(Mode):
     name = "no-space"
+    needs_separate_daemons = True  # it pauses the head
 
     def __init__(self, t: Context, *options: str) -> None:
         def give_disk(cluster: Cluster) -> None:

@@ -37,7 +37,8 @@ class Session:
     @contextlib.contextmanager
     def _runner(self, mode: type[Mode]) -> Iterator[Runner]:
         """On a new cluster. A failure of the cluster or a hanging call ends only this block."""
-        context, failed_before = Context(self._options.bin, False, Conditions()), self.failed
+        conditions = Conditions(servers=not mode.needs_separate_daemons)
+        context, failed_before = Context(self._options.bin, False, conditions), self.failed
         try:
             try:
                 yield Runner(mode(context, *self._mount_options), self._options.without)

@@ -40,6 +40,7 @@ class Trial(abc.ABC):
 class Mode(abc.ABC):
     """A kind of programs, with the cluster that they run on."""
     name: str
+    needs_separate_daemons = False
 
     @abc.abstractmethod
     def __init__(self, t: Context, *options: str) -> None:
