@@ -241,7 +241,7 @@ constexpr OperationRow kRows[] = {
 
     // The past in a mount.
     question<CheckMoment, &TableQuestions::check_moment>(Access::users, kSparesLeases),
-    change<FinishAllVersions, finish_versions, kWholeMomentsLevel>(Access::users),
+    change<FinishAllVersions, finish_versions, kFencingLevel>(Access::users, kLeavesDirectories),
     question<OpenPast, &TableQuestions::open_past>(Access::users, kSparesLeases),
     question<FindSnapshots, &TableQuestions::find_snapshots>(Access::users, kSparesLeases),
     question<LookUpPast, &TableQuestions::look_up_past>(Access::users, kSparesLeases),

@@ -36,7 +36,7 @@ struct WriteMemory {
   uint64_t bytes = 0;
   size_t uploads = 0;
   uint64_t timed_commits = 0;  // they have left because their attributes could wait no longer
-  StuckWrites stuck = {};  // as of the last tick
+  StuckWrites stuck = {};      // as of the last tick
   Signal freed = {};
   std::function<void()> commit_all = {};
 };

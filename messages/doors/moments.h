@@ -13,7 +13,7 @@
 
 namespace dfs {
 
-inline constexpr uint32_t kWholeMomentsLevel = kFeatureLevel;
+inline constexpr uint32_t kWholeMomentsLevel = kFencingLevel;
 
 // The periods count from the start of Unix time.
 constexpr int64_t version_period_of(int64_t time_ms) {
