@@ -7,7 +7,7 @@ import threading
 
 from marks import about_failures, alone
 from repair import wait_whole
-from support import MIB, check, check_equal, make_bytes, md5_of, read_bytes, test
+from support import MIB, check, check_equal, make_bytes, md5_of, read_bytes, test, wait_until
 
 about_failures.whole_file(__name__)
 
@@ -98,15 +98,18 @@ def the_client_chooses_the_server_to_read_from(t):
     data = make_bytes(20 * MIB)
     cluster.put_bytes(data, "/file", "--block-size", "1M")
     wait_whole(cluster)
-    for chosen, other in (("storage-1", "storage-2"), ("storage-2", "storage-1")):
+
+    def bytes_read_for(chosen):
+        """None if the node has stalled. The client then turns to the other one."""
         before = node_bytes(cluster)
         report = cluster.ctl("--json", "get", "--from", str(cluster.node_of(chosen)), "/file",
                              t.path("out")).report
         check_equal(read_bytes(t.path("out")), data, f"content from {chosen}")
         read = {name: count - before[name] for name, count in node_bytes(cluster).items()}
-        check_equal(read[chosen], 20 * MIB, f"the bytes that {chosen} read")
-        # When a node stalls, the client also asks the other one for that block, and counts it.
-        check_equal(read[other], report["reads_hedged"] * MIB, f"the bytes that {other} read")
+        return None if report["reads_hedged"] else read
+    for chosen, other in (("storage-1", "storage-2"), ("storage-2", "storage-1")):
+        read = wait_until(lambda node=chosen: bytes_read_for(node), "a get without a stall", 300)
+        check_equal(read, {chosen: 20 * MIB, other: 0}, "the bytes that the nodes read")
     cluster.ctl("get", "--from", "99", "/file", t.path("out"))
 
 

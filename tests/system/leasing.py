@@ -99,7 +99,7 @@ def requests_for(mount, script):
     """Under a new lease, a mount repeats its last requests. The script begins after those."""
     def is_quiet():
         sent = status_of(mount)["requests"]
-        mount.cluster.status()  # the head answers the mount's earlier request first
+        mount.cluster.ctl("mount", "list", "--all")  # the head answers an earlier request first
         return status_of(mount)["requests"] == sent
     wait_until(is_quiet, "a mount without requests")
     before = status_of(mount)["requests"]

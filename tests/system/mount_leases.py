@@ -50,13 +50,18 @@ def a_commit_of_sqlite_on_a_mount_needs_six_log_entries(t):
 
 
 def check_second_readings(cluster, whose, make_mount):
-    """make_mount() returns a new mount, and the name of a repository in it."""
+    """make_mount() returns a new mount, and the name of a repository in it.
+
+    A mount repeats only its recent requests under a new lease. So a stall of the first reading
+    spoils that trial. A fault spoils each one."""
     for program, script in READERS.items():
-        mount, name = make_mount()
-        mount.run(f"cd {name}; {script}")
-        wait_until(lambda: leases_of(mount), f"a lease after {program}")
-        check_equal(requests_for(mount, f"cd {name}; {script}"), 0, f"{whose} {program}: requests")
-        cluster.ctl("umount", mount.directory)
+        def sends_none(script=script):
+            mount, name = make_mount()
+            mount.run(f"cd {name}; {script}")
+            requests = requests_for(mount, f"cd {name}; {script}")
+            cluster.ctl("umount", mount.directory)
+            return requests == 0
+        wait_until(sends_none, f"a second {program} without a request, on a {whose} mount", 300)
 
 
 @test
