@@ -184,10 +184,13 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   const bool second_half = continues() && changes_.back()->unfinished_call > common_.bus.now();
   const uint64_t lock_losses = file_.lock_losses;
   const uint64_t failures = failures_;
+  ChangeOrigin origin = common_.heads.once.origin_of(call.cause).value_or(common_.session.origin());
   // No call tells when a program has changed a page of a mapping.
-  const ChangeOrigin origin = !call.of_mapping             ? common_.session.origin()
-                              : of_dirty_pages.writer != 0 ? of_dirty_pages
-                                                           : common_.session.confirmed();
+  if (call.of_mapping) {
+    const ChangeOrigin& dirtied =
+        of_dirty_pages.writer != 0 ? of_dirty_pages : common_.session.confirmed();
+    if (dirtied.heard < origin.heard) origin = dirtied;
+  }
   while (!second_half && !has_room()) {
     if (all.is_full()) all.has_reserve() ? start_commit() : all.commit_all();
     DFS_AWAIT(all.freed.wait());

@@ -240,9 +240,8 @@ Task<Result<void>> FileHandle::sync() {
   DFS_CO_CHECK(file_->commits.take_refused_attributes());
   DFS_AWAIT_OK(common_.heads.barrier());
   DFS_CO_CHECK(common_.heads.losses.state_at(file_->ino()));
-  // A queued change may have been lost since the open, with a resume after that.
-  const bool is_lost = common_.settings.write_back && file_->lock_losses != lock_losses_;
-  co_return is_lost ? posix_error(EIO) : Result<void>();
+  // A restore may have taken commits back. Or a queued change was lost, with a resume after that.
+  co_return file_->lock_losses != lock_losses_ ? posix_error(EIO) : Result<void>();
 }
 
 // A child closes the descriptors that it inherited, and ignores the result. dup2(2) and the end of

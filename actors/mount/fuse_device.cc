@@ -2,6 +2,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 
 #include "actors/mount/fuse_call.h"
@@ -63,6 +64,13 @@ ssize_t write_to_kernel(int descriptor, iovec* parts, int count, void* user) {
     if (more != 0) static_cast<fuse_init_out*>(parts[1].iov_base)->flags |= more;
   }
   return device.answer(descriptor, {parts, static_cast<size_t>(count)});
+}
+
+bool may_replace_work(uint32_t opcode) {
+  constexpr uint32_t kChanges[] = {
+      FUSE_WRITE,  FUSE_SETATTR, FUSE_SETXATTR, FUSE_REMOVEXATTR, FUSE_UNLINK,         FUSE_RMDIR,
+      FUSE_RENAME, FUSE_RENAME2, FUSE_CREATE,   FUSE_FALLOCATE,   FUSE_COPY_FILE_RANGE};
+  return std::ranges::count(kChanges, opcode) > 0;
 }
 
 ssize_t read_from_kernel(int descriptor, void* buffer, size_t size, void*) {
@@ -206,8 +214,9 @@ void FuseDevice::receive() {
 }
 
 void FuseDevice::serve(std::span<char> message) {
-  if (hold_back(message)) return;
   const fuse_in_header header = *reinterpret_cast<const fuse_in_header*>(message.data());
+  if (may_replace_work(header.opcode)) system.common().heads.once.begin_call(header.unique);
+  if (hold_back(message)) return;
   if (kernel_calls_.try_call(header.unique, [&] { begin(message); })) return;
   bus_.log(Level::error, "a call has ended two workers, and fails",
            {{"opcode", header.opcode}, {"ino", ino_in(node_of(header.nodeid))}});

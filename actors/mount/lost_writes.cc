@@ -54,8 +54,11 @@ Task<void> CommitQueue::rescue(Pointer change, Error why) {
   const bool is_late = why.has_reason(reason::kLate);
   if (is_late) file_.lose_handles();
   const bool is_loss_of_mount = is_late || why.has_reason(reason::kShutOut) || file_.writers == 0;
-  if (!is_loss_of_mount && why.code != Code::fenced) co_return;
-  if (change->is_rescued || change->bytes.empty() || file_.committed().links == 0) co_return;
+  const bool is_of_ended =
+      why.code == Code::fenced || !common_.session.lives(change->request.as.origin.session);
+  if (!is_loss_of_mount && !is_of_ended) co_return;
+  if (change->is_rescued || change->bytes.empty()) co_return;
+  if (file_.committed().links == 0 && !is_late) co_return;
   LocalCopy copy = copy_of_all();
   if (is_behind_loss(*change)) {
     copy.bytes = change->bytes;

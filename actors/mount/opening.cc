@@ -151,9 +151,6 @@ Task<Result<CreatedFile>> FileSystem::create(Who who, MakeInode request, OpenMod
       continue;
     }
     if (reply.code() == Code::exists && if_taken != IfTaken::fail) {
-      // Another client has made the file while this call was cut off. Its content is later work.
-      const bool is_late = !common_.session.lives(request.as.origin.session);
-      if (is_late && if_taken == IfTaken::truncate) co_return posix_error(EIO);
       Result<CreatedFile> taken =
           DFS_AWAIT(open_taken(who, request.at, mode, if_taken == IfTaken::truncate));
       if (taken.code() == Code::not_found) continue;

@@ -32,6 +32,9 @@ CHANGES = {
     "large": ("os.pwrite(file, b'f', 0); os.fsync(file)", "os.pwrite(file, b'late!' * 60000, 0)"),
     "mapped": ("pages = mmap.mmap(file, 5); pages[:]", "pages[:] = b'late!'"),
 }
+# These calls wait for the heads.
+CALLS = {"chmod": "os.fchmod(file, 0o600)", "truncate": "os.truncate(path, 0)",
+         "unlink": "os.unlink(path)"}
 
 
 class Island:
@@ -85,25 +88,19 @@ def keeps_later_work(t, *options):
         island = Island(t, *options)
         contested = {name: island.program(name, *steps) for name, steps in CHANGES.items()}
         alone = {name: island.program(f"{name}-alone", *steps) for name, steps in CHANGES.items()}
-        waiting = {"mode": island.program("mode", "", "os.fchmod(file, 0o600)")}
         with island.beyond_its_session():
             await_changes([*contested.values(), *alone.values()])
-            wait_until(lambda: any(wait["call"] == "setattr"
-                                   for wait in island.listed()["status"]["waits"])
-                       or "before end" in waiting["mode"].out, "the chmod")
             for name in contested:
                 island.cluster.ctl("append", write_bytes(t.path("content"), b", later"), f"/{name}")
-            island.cluster.ctl("chmod", "640", "/mode")
         wait_until(lambda: island.cluster.sessions_of("island"), "a new session", 90)
         wait_until(lambda: len(island.listed()["status"]["rescued"]) == 3, "the copies", 90)
         write_bytes(t.path("end"), b"")
-        for name, program in (contested | waiting).items():
+        for name, program in contested.items():
             check("Input/output error" in program.finish(1).err, f"{name}: {program.err}")
         for name in CHANGES:
             check_equal(island.content_of(f"/{name}"), "first, later", name)
             alone[name].finish()
             check_equal(island.content_of(f"/{name}-alone")[:5], "late!", f"{name} without a rival")
-        check(" -rw-r----- " in " " + island.cluster.ctl("ls", "-l", "/mode").out, "the mode")
         check_equal(island.listed()["state"], "failed", "the state")
         for copy in island.listed()["status"]["rescued"]:
             check_equal(island.content_of(copy["place"])[:5], "late!", copy["place"])
@@ -121,6 +118,27 @@ def a_mount_that_was_cut_off_replaces_no_later_work(t):
 @mostly_waits
 def a_write_back_mount_that_was_cut_off_replaces_no_later_work(t):
     keeps_later_work(t, "write-back")
+
+
+@test
+@mostly_waits
+def calls_that_have_waited_out_a_cut_replace_no_later_work(t):
+    with Switch():
+        island = Island(t, "leases=off")
+        programs = [island.program(name, "os.stat(path)", call) for name, call in CALLS.items()]
+        with island.beyond_its_session():
+            wait_until(lambda: sorted(wait["call"] for wait in island.listed()["status"]["waits"])
+                       == ["setattr", "setattr", "unlink"], "the calls")
+            island.machine.sh(f"kill -KILL {island.listed()['status']['pid']}")
+            island.cluster.ctl("chmod", "640", "/chmod")
+            island.cluster.ctl("rm", "/unlink")
+            for name in "truncate", "unlink":
+                island.put(name, b"later")
+        for program in programs:
+            check("Input/output error" in program.finish(1).err, program.err)
+        check("rw-r-----" in island.cluster.ctl("ls", "-l", "/chmod").out, "the mode")
+        for name in "truncate", "unlink":
+            check_equal(island.content_of(f"/{name}"), "later", name)
 
 
 @test

@@ -139,8 +139,15 @@ Result<void> act_for(VersionedRows& rows, const Caller& caller) {
     former->claims.clear();
     former->claims_way = false;
   }
-  DFS_VALUE(Requester who, admit(rows, rows.requester(), former ? *former : caller));
-  rows.act_as(std::move(who));
+  Result<Requester> who = admit(rows, rows.requester(), former ? *former : caller);
+  // The kernel would repeat the call as a new change, for the file that has the name now.
+  if (!who && who.error().has_reason(reason::kNames) && rows.late_origin() != nullptr) {
+    return because(
+        reason::kLate,
+        Error{Code::conflict, "this mount was cut off, and the path leads elsewhere now"});
+  }
+  DFS_CHECK(who);
+  rows.act_as(std::move(*who));
   return {};
 }
 

@@ -34,11 +34,11 @@ Result<void> admit_origin(VersionedRows& rows, const ChangeOrigin& origin, uint6
                  Error{Code::conflict, "the cluster was restored after this change had begun"});
 }
 
-// A file without a name is no part of the tree, and KeepFile has changed its row.
+// KeepFile has changed the row of a file that was removed meanwhile.
 Result<void> check_no_later_work(const VersionedRows& rows, const InodeRow& inode,
                                  const std::string& path) {
   const ChangeOrigin* const origin = rows.late_origin();
-  if (origin == nullptr || inode.links == 0) return {};
+  if (origin == nullptr) return {};
   if (last_change_by_others(inode, *origin) > origin->heard) return later_work_at(path);
   return {};
 }

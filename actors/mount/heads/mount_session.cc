@@ -125,6 +125,11 @@ Task<void> MountSession::reopen() {
     confirmed_ = origin();
   } else if (reply.error().has_reason(reason::kShutOut)) {
     shut_out(reply.error());
+  } else if (was_restored_ &&
+             (reply.code() == Code::not_found || reply.code() == Code::not_directory)) {
+    shut_out({Code::expired,
+              "the cluster has come back without the mounted directory",
+              {{"reason", reason::kShutOut}}});
   }
   note();
   reopened_ = reply ? Result<void>() : reply.error();

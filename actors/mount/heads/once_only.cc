@@ -22,6 +22,7 @@ void OnceOnly::applied(Cause cause, const InodesChanged& reply) {
 }
 
 void OnceOnly::forget_call(Cause call) {
+  origins_.erase(call);
   for (uint8_t step = 0; step <= static_cast<uint8_t>(kLastCallStep); ++step) {
     forget(cause_of(call, static_cast<CallStep>(step)));
   }
@@ -43,8 +44,9 @@ std::optional<InodesChanged> OnceOnly::reply_to(Cause cause) const {
 
 std::optional<ChangeOrigin> OnceOnly::origin_of(Cause cause) const {
   const auto found = causes_.find(cause);
-  if (found == causes_.end() || found->second.origin.writer == 0) return std::nullopt;
-  return found->second.origin;
+  if (found != causes_.end() && found->second.origin.writer != 0) return found->second.origin;
+  const auto begun = origins_.find(call_behind(cause));
+  return begun == origins_.end() ? std::nullopt : std::optional(begun->second);
 }
 
 void OnceOnly::inherit() {

@@ -30,6 +30,10 @@ class OnceOnly {
   void applied(Cause cause) { keep({cause}); }
   // The change has failed, or the commit has ended.
   void forget(Cause cause) { causes_.erase(cause); }
+  // All changes of this call have the origin of now, however long it waits before them.
+  void begin_call(Cause call) { origins_.try_emplace(call, session_.origin()); }
+  // That origin, or the one with which a predecessor has sent the change.
+  std::optional<ChangeOrigin> origin_of(Cause cause) const;
   void forget_call(Cause call);  // it has its answer
 
   // The rest is for a successor.
@@ -41,8 +45,6 @@ class OnceOnly {
   Task<void> settle(Settling settling);
   bool was_applied(Cause cause) const;
   std::optional<InodesChanged> reply_to(Cause cause) const;
-  // Of the change that the predecessor has sent for this cause.
-  std::optional<ChangeOrigin> origin_of(Cause cause) const;
   uint64_t copied_by(Cause cause) const;  // which was applied
   // The heads may have applied the commit, and forgotten that.
   bool is_in_doubt(Cause cause) const { return in_doubt_.contains(cause); }
@@ -61,6 +63,7 @@ class OnceOnly {
   Bus& bus_;
   MountSession& session_;
   std::unordered_map<Cause, Known> causes_;
+  std::unordered_map<Cause, ChangeOrigin> origins_;  // by call
   std::vector<Inherited<SentNote>> unsettled_;
   std::set<Cause> in_doubt_;
   Settling settling_;

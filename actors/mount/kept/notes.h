@@ -46,9 +46,12 @@ inline constexpr Cause kCauseOfCommit = Cause{1} << 63;  // the numbers of calls
 // A call may make several changes. Each has a cause of its own.
 enum class CallStep : uint8_t { own, set_id, capabilities, edit, extension, set_id_again };
 inline constexpr CallStep kLastCallStep = CallStep::set_id_again;
+inline constexpr int kStepShift = 60;
 constexpr Cause cause_of(Cause call, CallStep step) {
-  constexpr int kStepShift = 60;
   return call == 0 ? 0 : call | static_cast<Cause>(step) << kStepShift;
+}
+constexpr Cause call_behind(Cause cause) {
+  return cause & ~(Cause{7} << kStepShift);
 }
 
 #define DFS_NOTE(kind, ...)                         \

@@ -90,8 +90,7 @@ class NodeService final : public csi::Node::Service {
     if (!group) return status_of(group.error());
     const Result<void> done = mounts_.publish(
         {request->volume_id(), request->target_path(), *options, *group,
-         [context] { return context->IsCancelled(); },
-         options->read_only ? Writers::any : writers_of(request->volume_capability())});
+         [context] { return context->IsCancelled(); }, writers_of(request->volume_capability())});
     return done ? Status::OK : status_of(done.error());
   }
 

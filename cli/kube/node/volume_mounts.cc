@@ -102,12 +102,13 @@ Result<void> VolumeMounts::publish(const Publication& wanted) {
               : !cli::source_of_mount(wanted.target).empty()) {
     return {Code::exists, wanted.target + " has another mount"};
   }
-  const bool is_sole = wanted.writers != Writers::any;
+  const bool is_sole = wanted.writers != Writers::any && !wanted.options.read_only;
   // kubelet repeats the call for a pod that runs. That pod must not take the volume back.
   if (present && is_sole) {
     const Result<MountLook> look = await_session(*present);
-    if (look && !look->status.fenced.empty()) return {Code::denied, trouble_of(look)};
-    if (!look && look.code() != Code::io_error) return look.error();
+    const bool has_ended = look ? !look->status.fenced.empty() : look.code() == Code::io_error;
+    if (has_ended) return {Code::denied, trouble_of(look)};
+    DFS_CHECK(look);
   }
   DFS_VALUE(const OpenMountReply found, find_directory(wanted.handle));
   DFS_VALUE(const cli::LocalMount source, live_mount(wanted, found.root.ino));
@@ -147,7 +148,8 @@ Result<MountLook> VolumeMounts::await_session(const cli::LocalMount& mounted) {
 Result<std::string> VolumeMounts::flaw_of(const cli::LocalMount& present, const Publication& wanted,
                                           Ino directory) {
   using Flaw = std::string;
-  if (wanted.writers == Writers::one_pod && !cli::mount_at(wanted.target)) {
+  if (wanted.writers == Writers::one_pod && !wanted.options.read_only &&
+      !cli::mount_at(wanted.target)) {
     return Flaw("a volume for one pod goes to another pod; the former one loses it");
   }
   const Result<MountLook> look = await_session(present);

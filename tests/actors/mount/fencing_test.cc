@@ -83,6 +83,11 @@ TEST_CASE("fencing: no late change passes later work of another client") {
   REQUIRE(machine.ask(RemoveName{name}));
   CHECK(is_late(MoveName{machine.at("/draft"), name, away}));
   CHECK(is_late(MakeInode{name, away}));
+  REQUIRE(machine.ask(KeepFile{away.holder.mount, file}));
+  CHECK(machine.write_as(away, file, "old") == Code::conflict);
+  machine.make("/f");
+  away.cached = {{kRootIno, "f", file}};
+  CHECK(is_late(RemoveName{name, away}));
 }
 
 TEST_CASE("fencing: a change from before a restore fails") {
