@@ -68,7 +68,7 @@ int run(int argc, char** argv) {
     return misuse(context, "no broker is known; give --broker tcp://HOST:PORT or --config FILE");
   }
   context.waits_for_brokers = settings.source_of("timeout") != "default";
-  context.options.cluster_file = file_of_brokers(settings);
+  context.options.cluster_file = dfs::cli::file_of_brokers(settings);
   // Only a file that asks for it is rewritten, as that of `dfsctl connect` does.
   if (settings.source_of("find-heads") != "default") {
     context.options.brokers_file = context.options.cluster_file;
