@@ -72,7 +72,7 @@ const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
                                             Type::ReadPastSlices};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
 const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool,
-                                              Type::FenceMounts, Type::BecomeSoleWriter};
+                                              FenceMounts::kType, BecomeSoleWriter::kType};
 const std::set<Type> kServedForVault = {Type::AddVault,     Type::RemoveVault,
                                         Type::SetPoolVault, Type::ListVaultPoints,
                                         Type::CheckVault,   Type::FetchObjects};
