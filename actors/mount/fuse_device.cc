@@ -19,6 +19,7 @@ constexpr size_t kMessagesPerTurn = 16;
 // Reads into pages, writes of mappings and direct transfers. When so many wait for a dead node, the
 // kernel holds back those of all other files.
 constexpr unsigned kBackgroundCallsMax = 4096;
+constexpr Duration kCutOffWait = std::chrono::seconds(2);
 constexpr Duration kStopPause = std::chrono::milliseconds(1);
 
 constexpr uint64_t kHasExpireOnly = uint64_t{1} << 35;  // early headers of Debian 12 lack it
@@ -73,6 +74,14 @@ bool may_replace_work(uint32_t opcode) {
   return std::ranges::count(kChanges, opcode) > 0;
 }
 
+// The first answers after a cut may come before the news that the session has ended.
+bool may_be_late(const FuseCall& call, Instant since) {
+  const MountCommon& common = call.system.common();
+  const std::optional<ChangeOrigin> origin = common.heads.once.origin_of(call.id);
+  const bool was_cut_off = call.system.is_away() && common.bus.now() - since > kCutOffWait;
+  return origin && (was_cut_off || !common.session.lives(origin->session));
+}
+
 ssize_t read_from_kernel(int descriptor, void* buffer, size_t size, void*) {
   return ::read(descriptor, buffer, size);
 }
@@ -104,7 +113,10 @@ Result<void> FuseCall::answer(Result<void> outcome) const {
 
 void FuseCall::start(const char* what, Answered flow) const {
   const auto pid = static_cast<uint32_t>(fuse_req_ctx(request)->pid);
-  const auto fail = [unanswered = request](int error) { fuse_reply_err(unanswered, error); };
+  // After ESTALE, the kernel would repeat a late change as a new one.
+  const auto fail = [call = *this, since = system.common().bus.now()](int error) {
+    fuse_reply_err(call.request, error == ESTALE && may_be_late(call, since) ? EIO : error);
+  };
   const bool of_mapping =
       reinterpret_cast<const fuse_in_header*>(device.message())->opcode == FUSE_WRITE &&
       (argument<fuse_write_in>().write_flags & FUSE_WRITE_CACHE) != 0;

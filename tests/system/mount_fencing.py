@@ -134,8 +134,10 @@ def calls_that_have_waited_out_a_cut_replace_no_later_work(t):
             island.cluster.ctl("rm", "/unlink")
             for name in "truncate", "unlink":
                 island.put(name, b"later")
+        write_bytes(t.path("end"), b"")
         for program in programs:
-            check("Input/output error" in program.finish(1).err, program.err)
+            check("before end" not in program.finish(1).out, "a late call has succeeded")
+            check("Input/output error" in program.err, program.err)
         check("rw-r-----" in island.cluster.ctl("ls", "-l", "/chmod").out, "the mode")
         for name in "truncate", "unlink":
             check_equal(island.content_of(f"/{name}"), "later", name)
