@@ -74,7 +74,7 @@ def a_mount_follows_new_addresses_and_keys_but_no_other_cluster(t):
             for step in "--next", "--take-next", "--drop-previous":
                 cluster.begin("dfsd", "init", "--dir", f"{cluster.home}/data", step).finish()
                 restart_and_write(b"!")
-        check_equal(island.content_of("/file"), "moved!!!", "the file")
+        check_equal(island.machine.sh(f"cat {island.place}/file"), "moved!!!", "the file")
 
         cluster.stop()
         other = Outside(t, cluster.address, "other").start()
