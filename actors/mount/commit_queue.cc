@@ -187,8 +187,9 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   ChangeOrigin origin = common_.heads.once.origin_of(call.cause).value_or(common_.session.origin());
   // No call tells when a program has changed a page of a mapping.
   if (call.of_mapping) {
-    const ChangeOrigin& dirtied =
+    const ChangeOrigin& renewed =
         of_dirty_pages.writer != 0 ? of_dirty_pages : common_.session.confirmed();
+    const ChangeOrigin& dirtied = of_first_writer.heard > renewed.heard ? of_first_writer : renewed;
     if (dirtied.heard < origin.heard) origin = dirtied;
   }
   while (!second_half && !has_room()) {

@@ -67,6 +67,8 @@ class CommitQueue {
   // The session has ended, and the kernel may still have dirty pages from it. Without a writer:
   // there are none.
   ChangeOrigin of_dirty_pages;
+  // When the first of the present writers opened the file. Each dirty page is newer than that.
+  ChangeOrigin of_first_writer;
 
   // How often writes were lost that had been accepted, and why the last time.
   uint64_t failures() const { return failures_; }

@@ -16,6 +16,7 @@ FileHandle::FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<Mo
       lock_losses_(file_->lock_losses),
       failures_told_(file_->commits.failures()) {
   file_->opened_by(as_, mode_.read);
+  if (mode_.write && file_->writers == 0) file_->commits.of_first_writer = common_.session.origin();
   count_in();
 }
 
