@@ -9,24 +9,24 @@ namespace dfs {
 
 namespace {
 
-using RenamedUsers = std::vector<RenamedUser>;
+using UserRenames = std::vector<UserRename>;
 
 // These return whether the row has changed.
 template <class Row>
-bool take_new_name(Row& row, const RenamedUsers& renames) {
-  const auto found = std::ranges::find(renames, row.user, &RenamedUser::former_name);
+bool take_new_name(Row& row, const UserRenames& renames) {
+  const auto found = std::ranges::find(renames, row.user, &UserRename::former_name);
   if (found != renames.end()) row.user = found->name;
   return found != renames.end();
 }
 
-bool take_new_name(NamelessRow& row, const RenamedUsers& renames) {
+bool take_new_name(NamelessRow& row, const UserRenames& renames) {
   bool has_changed = false;
   for (NamelessHolder& holder : row.holders) has_changed |= take_new_name(holder, renames);
   return has_changed;
 }
 
 template <class Row>
-Result<void> rename_in_all(Rows& rows, char kind, const RenamedUsers& renames, Batch& batch) {
+Result<void> rename_in_all(Rows& rows, char kind, const UserRenames& renames, Batch& batch) {
   DFS_VALUE(const auto all, rows.first_keys(std::string(1, kind), SIZE_MAX));
   for (const std::string& key : all) {
     DFS_VALUE(Row row, rows.require<Row>(key));
@@ -39,7 +39,7 @@ Result<void> rename_in_all(Rows& rows, char kind, const RenamedUsers& renames, B
 
 Result<void> follow_renamed_users(Table& table, const Batch& of_lock, Batch& batch) {
   Rows rows(table);
-  DFS_VALUE(const RenamedUsers renames, renames_in(rows, of_lock));
+  DFS_VALUE(const UserRenames renames, renames_in(rows, of_lock));
   if (renames.empty()) return {};
   DFS_CHECK(rename_in_all<MountRow>(rows, keys::kMount, renames, batch));
   DFS_CHECK(rename_in_all<StreamRow>(rows, keys::kStream, renames, batch));

@@ -138,15 +138,15 @@ Result<int64_t> taken_over_ms(Rows& rows, uint32_t uid, const std::string& name)
 
 }  // namespace
 
-Result<std::vector<RenamedUser>> renames_in(Rows& rows, const Batch& of_lock) {
-  std::vector<RenamedUser> renames;
+Result<std::vector<UserRename>> renames_in(Rows& rows, const Batch& of_lock) {
+  std::vector<UserRename> renames;
   for (const auto& [key, value] : of_lock.changes()) {
     if (key[0] != lock::keys::kUid || !value) continue;
     DFS_VALUE(const auto before, rows.get<lock::UidRow>(kLockRows + key));
     DFS_VALUE(const lock::UidRow now, decode<lock::UidRow>(*value));
     if (!before || before->user == now.user) continue;
-    RenamedUser& renamed =
-        renames.emplace_back(RenamedUser{read_u32(key, 1), before->user, now.user});
+    UserRename& renamed =
+        renames.emplace_back(UserRename{read_u32(key, 1), before->user, now.user});
     DFS_VALUE(renamed.taken_over_ms, taken_over_ms(rows, renamed.uid, renamed.former_name));
   }
   return renames;
@@ -154,7 +154,7 @@ Result<std::vector<RenamedUser>> renames_in(Rows& rows, const Batch& of_lock) {
 
 Result<void> keep_former_names(Table& table, const Batch& of_lock, Batch& batch) {
   Rows rows(table);
-  DFS_VALUE(const std::vector<RenamedUser> renames, renames_in(rows, of_lock));
+  DFS_VALUE(const std::vector<UserRename> renames, renames_in(rows, of_lock));
   if (renames.empty()) return {};
   DFS_VALUE(const auto all, rows.first_keys(std::string(1, keys::kBucket), SIZE_MAX));
   for (const std::string& key : all) {
@@ -163,7 +163,7 @@ Result<void> keep_former_names(Table& table, const Batch& of_lock, Batch& batch)
     if (ids == row.documents.end()) continue;
     if (!has_user_name_variable(row.documents[document::kPolicy])) continue;
     DFS_VALUE(BoundPrincipals bound, decode<BoundPrincipals>(ids->second));
-    for (const RenamedUser& renamed : renames) {
+    for (const UserRename& renamed : renames) {
       const bool has_no_keys = renamed.taken_over_ms > bound.bound_ms;
       bound.note_rename(renamed.uid, has_no_keys ? "" : renamed.former_name);
     }

@@ -14,14 +14,14 @@ Result<void> bind_new_policy(VersionedRows& rows, BucketDocuments& documents);
 // policies at once. A name that means nobody stays so.
 Result<void> bind_stored_policies(VersionedRows& rows);
 
-struct RenamedUser {
+struct UserRename {
   uint32_t uid = 0;
   std::string former_name;
   std::string name;
   int64_t taken_over_ms = 0;  // when the user got the former name from a removed one; 0: it was new
 };
 // `of_lock`: what a command changes in the rows of the lock actor.
-Result<std::vector<RenamedUser>> renames_in(Rows& rows, const Batch& of_lock);
+Result<std::vector<UserRename>> renames_in(Rows& rows, const Batch& of_lock);
 // Each policy with ${aws:username} keeps the former name of such a user. `batch` gets those rows.
 Result<void> keep_former_names(Table& table, const Batch& of_lock, Batch& batch);
 
