@@ -68,7 +68,7 @@ def sanitized_cluster(t):
         cluster.stop("gateway-1")
         cluster.script("start", "gateway-1", "--bin", folder)
         check(os.path.samefile(f"/proc/{cluster.pid('gateway-1')}/exe", sanitized), "it runs")
-    t.note("with AddressSanitizer" if os.path.exists(sanitized) else "no sanitized build")
+    t.note("with AddressSanitizer" if "DFS_SANITIZED" in os.environ else "no sanitized build")
     for directory in (INSIDE, OUTSIDE):
         cluster.ctl("mkdir", "-p", directory)
         cluster.put_bytes(b"secret", directory + "/file")
