@@ -7,7 +7,7 @@ import { knows, t } from "./text.js";
 export const event_kinds = ["files", "nodes", "heads", "tasks", "rights"];
 
 const kinds = [
-  ["files", /^(file-|directory-|removed|attributes-|link-|files-|name-|mount-|writes-)/],
+  ["files", /^(file-|directory-|removed|attributes-|link-|files-|name-|mounts?-|writes-)/],
   ["files", /^(snapshot-|history-|quota-|bucket-|version-)/],
   ["nodes", /^(node-|group-|groups-|block|disk-|storage-|segment-)/],
   ["rights", /^(denied|join-|grant-|pool-key)/],

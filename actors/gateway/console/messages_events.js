@@ -32,6 +32,7 @@ export const event_messages = {
   event_link_made: ["Link {path} to {target}", "链接 {path} 指向 {target}"],
   event_mount_ended: ["A mount on {host} ended", "{host} 上的挂载已结束"],
   event_mount_opened: ["{host} mounted {root}", "{host} 已挂载 {root}"],
+  event_mounts_fenced: ["Mounts were fenced, and can write no more", "挂载已被隔离，无法再写入"],
   event_name_added: ["Hard link {path} created", "已创建硬链接 {path}"],
   event_node_down: ["Node {node} is down", "节点 {node} 离线"],
   event_node_drained: ["Node {node} is empty and can be removed", "节点 {node} 已清空，可以移除"],
