@@ -40,9 +40,9 @@ CALLS = {"chmod": "os.fchmod(file, 0o600)", "truncate": "os.truncate(path, 0)",
 class Island:
     """A machine with a mount, whose cable the test can pull. Use it inside a Switch."""
 
-    def __init__(self, t, *options):
+    def __init__(self, t, *options, lease="4s"):
         self.t, self.place = t, t.path("mount")
-        self.cluster = Outside(t, settings={"mount-lease": "4s"}).start()
+        self.cluster = Outside(t, settings={"mount-lease": lease}).start()
         self.machine = Machine(t, "island", 1).boot()
         self.options = ",".join(["attributes-last=1h", f"rescue-dir={t.path('rescued')}", *options])
         self.mount()
@@ -118,6 +118,19 @@ def a_mount_that_was_cut_off_replaces_no_later_work(t):
 @mostly_waits
 def a_write_back_mount_that_was_cut_off_replaces_no_later_work(t):
     keeps_later_work(t, "write-back")
+
+
+@test
+@mostly_waits
+def a_mapped_write_to_a_file_that_is_newer_than_the_last_renewal_has_no_rival(t):
+    with Switch():
+        island = Island(t, lease="30s")  # so the cut comes before the next renewal
+        program = island.program("file", *CHANGES["mapped"])
+        with island.beyond_its_session():
+            await_changes([program])
+        write_bytes(t.path("end"), b"")
+        program.finish()
+        check_equal(island.content_of("/file"), "late!", "the file")
 
 
 @test
