@@ -17,6 +17,18 @@ Error later_work_at(const std::string& path) {
   return because(reason::kLate, error_at(Code::conflict, why, path));
 }
 
+// The present value of a row, or else the last one that history has.
+template <class Row>
+Result<std::optional<Row>> last_value(VersionedRows& rows, const std::string& key) {
+  DFS_VALUE(std::optional<Row> value, rows.get<Row>(key));
+  if (value) return value;
+  DFS_VALUE(const LogIndex ended, last_end(rows, key));
+  DFS_VALUE(const auto former, rows.get<HistoryRow>(keys::history(key, ended)));
+  if (!former) return value;
+  DFS_VALUE(value, decode<Row>(former->value.bytes));
+  return value;
+}
+
 }  // namespace
 
 Result<void> admit_origin(VersionedRows& rows, const ChangeOrigin& origin, uint64_t carrier) {
@@ -50,13 +62,17 @@ Result<void> check_no_later_work(VersionedRows& rows, const Place& place, const 
     DFS_VALUE(const InodeRow named, rows.require<InodeRow>(keys::inode(place.entry->ino)));
     return check_no_later_work(rows, named, path);
   }
-  if (rows.has_steps()) return {};  // a queued change says itself what it expects at the name
-  DFS_VALUE(const LogIndex removed, last_end(rows, keys::entry(place.parent, place.name)));
+  const std::string name = keys::entry(place.parent, place.name);
+  DFS_VALUE(const LogIndex removed, last_end(rows, name));
   DFS_VALUE(const InodeRow directory, rows.require<InodeRow>(keys::inode(place.parent)));
-  if (removed > origin->heard && removed <= last_change_by_others(directory, *origin)) {
-    return later_work_at(path);
-  }
-  return {};
+  if (removed <= origin->heard || removed > last_change_by_others(directory, *origin)) return {};
+  if (!rows.has_steps()) return later_work_at(path);
+  // An earlier change of the same queue may have freed the name. Its last file tells who has used
+  // it.
+  DFS_VALUE(const auto entry, last_value<EntryRow>(rows, name));
+  DFS_VALUE(const auto file,
+            last_value<InodeRow>(rows, keys::inode(entry.value_or(EntryRow()).ino)));
+  return file ? check_no_later_work(rows, *file, path) : later_work_at(path);
 }
 
 }  // namespace dfs

@@ -3,7 +3,7 @@
 
 #include "messages/doors/fences.h"
 #include "messages/reasons.h"
-#include "tests/actors/mount/mounted_machine.h"
+#include "tests/actors/mount/batching_machine.h"
 
 namespace dfs {
 namespace {
@@ -88,6 +88,28 @@ TEST_CASE("fencing: no late change passes later work of another client") {
   machine.make("/f");
   away.cached = {{kRootIno, "f", file}};
   CHECK(is_late(RemoveName{name, away}));
+}
+
+TEST_CASE("fencing: a queued file gets no name that another client has used meanwhile") {
+  BatchingMachine machine;
+  const MountId ended = machine.session;
+  const Caller away{.origin = {ended, ended, ended}};
+  REQUIRE(machine.ask(MakeInode{machine.at("/own"), away}));
+  REQUIRE(machine.ask(RemoveName{machine.at("/own"), away}));
+  REQUIRE(machine.tell(ExpireMount{ended}).ok());
+  machine.make("/journal");
+  REQUIRE(machine.ask(RemoveName{machine.at("/journal")}));
+  machine.make("/index.lock");
+  REQUIRE(machine.ask(Rename{"/index.lock", "/index"}));
+  machine.session = machine.open_session();
+  const auto make = [&](const std::string& name) {
+    machine.add(MakeInode{machine.at(name), away}).ino = machine.next_ino++;
+    return machine.send();
+  };
+  CHECK(make("/own") == Code::ok);
+  CHECK(make("/unused") == Code::ok);
+  CHECK(make("/journal") == Code::conflict);
+  CHECK(make("/index.lock") == Code::conflict);
 }
 
 TEST_CASE("fencing: a change from before a restore fails") {
