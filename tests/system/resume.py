@@ -149,7 +149,8 @@ def a_put_that_was_given_up_begins_anew_and_says_so(t):
     run = interrupted(cluster, signal.SIGINT, "rchar", "put", "--block-size", "1M", *SLOW, source,
                       "/file")
     check("within 2.0 s" in run.err, f"for how long is said: {run.err}")
-    wait_until(lambda: fsck(cluster)[1]["dead"]["blocks"] > 0, "the upload to be given up", 60)
+    # The nodes delete dead blocks within seconds, so fsck may never see them as dead.
+    wait_until(lambda: fsck(cluster)[1]["pending"]["blocks"] == 0, "the upload to be given up", 60)
     again = cluster.ctl("put", "--resume", source, "/file")
     check("begins anew: the cluster gave it up" in again.err, f"what is said: {again.err}")
     check_equal(cluster.ctl("--json", "stat", "/file").report["size"], SIZE, "size")
