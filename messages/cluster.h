@@ -17,6 +17,7 @@
 
 #include "messages/disk_classes.h"
 #include "messages/endings.h"
+#include "messages/findings.h"
 #include "messages/heads.h"
 #include "messages/ids.h"
 #include "messages/message.h"
@@ -367,10 +368,14 @@ struct ClusterStatus {
   std::vector<GatewayStatus> gateways = {};
   std::vector<std::string> warnings = {};  // they leave the health as it is
   VaultStatus vault = {};
+  std::vector<HealthFinding> findings = {};  // the most severe first
+  std::vector<MachineStatus> machines = {};  // by name
+  FileTroubles troubled_files = {};
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
               freshness, content, authentication, denied, secure, refused, endings, archive,
-              incarnation, mounts, unsaved_keys, may_fail, maintenance, gateways, warnings, vault)
+              incarnation, mounts, unsaved_keys, may_fail, maintenance, gateways, warnings, vault,
+              findings, machines, troubled_files)
 };
 
 // `stale`: answered by any head, from what it knows.

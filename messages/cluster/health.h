@@ -80,6 +80,26 @@ struct NoteOutage {
   DFS_MESSAGE(NoteOutage)
 };
 
+inline constexpr uint64_t kMuteMsMax = 90 * 24 * 3'600'000ULL;
+inline constexpr size_t kFindingIdBytesMax = 512;
+
+// When the silence of a finding ends.
+struct FindingMuted {
+  int64_t until_ms = 0;
+  DFS_NUMBERED_MESSAGE(FindingMuted, 541, until_ms)
+};
+// A muted finding stays in the list, but calls nobody unless it gets worse. Error: `not_found`.
+struct MuteFinding {
+  std::string id;
+  uint64_t for_ms = 0;  // 0 ends the silence
+  using Reply = FindingMuted;
+  const char* invalid() const {
+    if (id.empty() || id.size() > kFindingIdBytesMax) return "id is empty or long";
+    return for_ms > kMuteMsMax ? "a finding can be muted for 90 days at most" : nullptr;
+  }
+  DFS_NUMBERED_MESSAGE(MuteFinding, 540, id, for_ms)
+};
+
 // What came of a test of the webhook.
 struct WebhookTested {
   MemberId head = 0;         // that called
