@@ -52,6 +52,7 @@ dfs_library(dfs_cli
   views/explain_task.cc
   views/heads_view.cc
   views/line_sinks.cc
+  views/findings_view.cc
   views/nodes_view.cc
   views/tokens_view.cc
   views/top_view.cc
@@ -130,6 +131,7 @@ dfs_library(dfs_commands
   commands/cluster/check.cc
   commands/cluster/cluster.cc
   commands/cluster/doctor.cc
+  commands/cluster/health.cc
   commands/cluster/events.cc
   commands/cluster/explain.cc
   commands/cluster/heads.cc

@@ -10,6 +10,7 @@ dfs_library(dfs_messages
   clocks.cc
   rebuild.cc
   snapshots.cc
+  cluster/finding_words.cc
   doors/access_keys.cc
   doors/bucket_rules.cc
   doors/buckets.cc

@@ -6,6 +6,7 @@ dfs_library(dfs_account_machine
   machine/rows.cc
   machine/sessions_machine.cc
   machine/sessions_reads.cc
+  machine/health_machine.cc
   machine/settings_machine.cc
   machine/shares_machine.cc
   machine/ticket_keys_machine.cc

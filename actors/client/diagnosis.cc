@@ -9,6 +9,7 @@
 #include "actors/client/cluster_settings.h"
 #include "actors/client/snapshot_lists.h"
 #include "messages/clocks.h"
+#include "messages/cluster/finding_words.h"
 
 namespace dfs {
 
@@ -39,16 +40,32 @@ Diagnosis problem(std::string text, std::string remedy) {
   return {"", Severity::problem, std::move(text), std::move(remedy)};
 }
 
-Diagnoses diagnose_health(const Symptoms& symptoms) {
+// The topics `keys` and `expiry` tell of the findings that this leaves out.
+Diagnoses diagnose_findings(const ClusterStatus& status) {
   Diagnoses found;
-  const ClusterStatus& status = symptoms.status;
-  if (status.health != "ok") {
+  for (const HealthFinding& each : status.findings) {
+    if (each.code == "keys-unsaved" || each.code == "token-ends" || each.code == "certificate-ends")
+      continue;
+    found.push_back({"",
+                     is_at_least(each, severity::kProblem) ? Severity::problem : Severity::warning,
+                     each.effect + " " + each.cause,
+                     each.step + (each.command.empty() ? "" : " See: " + each.command), each.id});
+  }
+  if (status.health != "ok" &&
+      std::ranges::count(found, Severity::problem, &Diagnosis::severity) == 0) {
     found.push_back(problem("the cluster is " + status.health + ": " + status.reason,
                             "see dfsctl cluster status and dfsctl tasks"));
   }
-  for (const std::string& text : status.warnings) {
+  if (!status.findings.empty()) return found;
+  // Older heads make no findings.
+  for (const std::string& text : status.warnings)
     found.push_back(warning(text, "see operate/monitoring.md"));
-  }
+  return found;
+}
+
+Diagnoses diagnose_health(const Symptoms& symptoms) {
+  const ClusterStatus& status = symptoms.status;
+  Diagnoses found = diagnose_findings(status);
   const size_t heads = symptoms.map.heads.size();
   if (heads < 3) {
     found.push_back(

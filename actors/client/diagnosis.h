@@ -34,6 +34,7 @@ struct Diagnosis {
   Severity severity = Severity::ok;
   std::string text;
   std::string remedy = {};
+  std::string finding = {};  // its id, if the status has it too
 };
 
 // For an administrator. It takes some seconds if a machine does not answer.

@@ -246,6 +246,21 @@ void add_counts(MetricText& text, const std::vector<ActorCounts>& actors) {
   for (const ActorCounts& actor : actors) text.add({{"actor", actor.actor}}, actor.jobs_waiting);
 }
 
+void add_findings(MetricText& text, const ClusterStatus& status) {
+  text.begin("zdfs_finding_since_timestamp_seconds", Kind::gauge, "When each finding began");
+  for (const HealthFinding& each : status.findings) {
+    text.add({{"id", each.id},
+              {"code", each.code},
+              {"level", each.severity},
+              {"muted", each.muted_until_ms == 0 ? "no" : "yes"}},
+             number(each.since_ms) / 1000);
+  }
+  text.add("zdfs_files_unreadable", Kind::gauge, "Files whose copies are all out of reach",
+           number(status.troubled_files.unreadable));
+  text.add("zdfs_files_lost", Kind::gauge, "Files that have lost all copies of a block",
+           number(status.troubled_files.lost));
+}
+
 void add_cluster(MetricText& text, const ClusterStatus& status) {
   const auto gauge = [&](const char* name, const char* help, double value) {
     text.add(name, Kind::gauge, help, value);
@@ -257,6 +272,7 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
   for (const char* const health : {"ok", "degraded", "unavailable"}) {
     text.add({{"health", health}}, status.health == health ? 1 : 0);
   }
+  add_findings(text, status);
   if (!status.may_fail.text.empty()) {
     gauge("zdfs_machines_may_fail", "Machines that may fail now, by heads, copies and codes",
           status.may_fail.machines);

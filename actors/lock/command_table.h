@@ -3,6 +3,7 @@
 
 #include <tuple>
 
+#include "actors/accounts/machine/health_machine.h"
 #include "actors/accounts/machine/operations.h"
 #include "actors/accounts/machine/settings_machine.h"
 #include "actors/targets/target_machine.h"
@@ -38,6 +39,8 @@ inline constexpr auto kCommands = std::tuple(
     Applied<PlacePeople, place_people, kServersLevel>(),
     Applied<KeepSettings, keep_settings, kServersLevel>(),
     Applied<KeepHealth, keep_health, kServersLevel>(),
+    Applied<KeepFindings, keep_findings, kFencingLevel>(),
+    Applied<KeepMute, keep_mute, kFencingLevel>(),
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),

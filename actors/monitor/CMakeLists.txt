@@ -92,7 +92,12 @@ dfs_library(dfs_monitor
   content/slice_tree.cc
   content/table_objects.cc
   content/whole_blocks.cc
+  health/cluster_symptoms.cc
+  health/finding_book.cc
+  health/finding_texts.cc
+  health/findings.cc
   health/gateway_roll.cc
+  health/heartbeat_caller.cc
   health/health_caller.cc
   health/health_news.cc
   health/health_watch.cc

@@ -60,7 +60,7 @@ struct Monitor::State : Service {
   auto handlers() {
     return std::tie(questions, files, commits, joined, leases, keys, servers, administration,
                     maintenance, archive, vault, retrievals, heads, status, setting_requests,
-                    health.gateways, health.caller, health.alarm, trials, trends);
+                    health.gateways, health.caller, health.alarm, health.book, trials, trends);
   }
 
   Bus& bus;

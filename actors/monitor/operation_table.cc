@@ -317,6 +317,7 @@ constexpr OperationRow kRows[] = {
     question<GetHeadAlarm>(Access::heads_or_admins, kAnyHead),
     change<NoteOutage>(Access::heads_or_admins, kWhileRebuilding),
     change<TestHealthWebhook>(Access::admins, kWhileRebuilding),
+    change<MuteFinding>(Access::admins, kWhileRebuilding),
     change<TryLogIns>(Access::admins),
     question<GetTrends>(Access::admins),
     change<ShareTrends>(Access::heads_or_admins, kWhileRebuilding),

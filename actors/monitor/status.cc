@@ -4,11 +4,13 @@
 #include <numeric>
 #include <unordered_map>
 
-#include "actors/common/disk_hang.h"
 #include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/tolerance.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/health/cluster_symptoms.h"
+#include "actors/monitor/health/findings.h"
+#include "actors/monitor/health/machine_list.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/recovery/holdings.h"
@@ -42,69 +44,6 @@ void count_groups(const ClusterView& cluster, ClusterStatus& status) {
   }
 }
 
-std::string of_all(uint32_t some, size_t all) {
-  return std::to_string(some) + " of " + std::to_string(all) + " groups";
-}
-
-// What is being copied, and where it is most urgent.
-std::string repairs_of(const ClusterView& cluster) {
-  size_t repaired = 0;
-  std::vector<GroupId> single;
-  std::vector<GroupId> lost;
-  for (const GroupView& group : cluster.map().groups) {
-    repaired += group.lacking.empty() && group.leaving.empty() ? 0 : 1;
-    if (!group.used || group.slot != 0) continue;
-    const size_t complete = Repairs::complete_live(cluster, group);
-    if (complete == 0) lost.push_back(group.group);
-    if (complete == 1 && cluster.pool_of(group).replicas > 1) single.push_back(group.group);
-  }
-  std::string text;
-  const auto add = [&text](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
-  if (repaired > 0) {
-    add(std::to_string(repaired) + (repaired == 1 ? " group is" : " groups are") +
-        " being repaired");
-  }
-  if (!single.empty()) add("only one complete copy can be reached of group " + enumerated(single));
-  if (!lost.empty()) add("no complete copy can be reached of group " + enumerated(lost));
-  return text;
-}
-
-std::string blocks_text(uint64_t count) {
-  return std::to_string(count) + (count == 1 ? " block" : " blocks");
-}
-
-// Of a node that is up.
-std::vector<std::string> troubles_of(const Heartbeat& beat) {
-  std::vector<std::string> troubles;
-  if (beat.directories_failed != 0) {
-    troubles.push_back("has lost " + std::to_string(beat.directories_failed) + " of its " +
-                       std::to_string(beat.directories) + " disks");
-  }
-  if (!beat.accepts_writes && !beat.all_disks_failed()) troubles.emplace_back("is full");
-  if (has_hanging_disk(beat)) troubles.emplace_back("has a disk that hangs");
-  if (beat.blocks_bad != 0) {
-    troubles.push_back("has " + blocks_text(beat.blocks_bad) + " with damage that is not repaired");
-  }
-  if (beat.blocks_stranded != 0) {
-    troubles.push_back("is a former holder, and may have the only good copy of " +
-                       blocks_text(beat.blocks_stranded));
-  }
-  return troubles;
-}
-
-// The groups show a loss only after the next round of the repairs.
-bool reports_new_losses(const Leadership& head, const NodeStatus& node) {
-  if (node.heartbeat.losses == 0) return false;
-  Rows rows(head.table);
-  const auto row = rows.require<NodeRow>(keys::node(node.view.node));
-  return !row || has_new_losses(*row, &node.heartbeat);
-}
-
-void append(std::string& reasons, const std::string& reason) {
-  if (!reasons.empty()) reasons += "; ";
-  reasons += reason;
-}
-
 // Health is not "ok" while a file that lacked blocks after a restore is still there, or in a
 // snapshot.
 Result<std::string> missing_text(Rows& rows) {
@@ -127,89 +66,65 @@ Result<std::string> missing_text(Rows& rows) {
          " blocks since the restore; dfsctl restore-heads lists them";
 }
 
-void append_absent_heads(const Leadership& leader, ClusterStatus& status) {
-  const std::set<MemberId> stuck = stuck_members(leader.replica, leader.bus.now());
-  const std::set<MemberId> behind = voters_behind(leader.replica);
-  for (const HeadStatus& head : status.heads.heads) {
-    std::string text = "monitor/" + std::to_string(head.head) + " at " + head.endpoint;
-    const std::string time = std::to_string(head.silent_ms / 1000) + " s";
-    if (std::chrono::milliseconds(head.silent_ms) >= leader.settings.down_after) {
-      text += stuck.contains(head.head)
-                  ? " has stored nothing in time for " + time + ": check its disk"
-                  : " is silent for " + time;
-    } else if (behind.contains(head.head)) {
-      text += " lacks changes, and catches up";
-    } else {
-      continue;
-    }
-    append(status.reason, text);
+// Fills in `health`, `reason` and `warnings`.
+void put_into_words(const SymptomList& symptoms, ClusterStatus& status) {
+  const auto halt = std::ranges::find_if(symptoms, [](const Symptom& each) {
+    return each.ailment == Ailment::no_leader || each.ailment == Ailment::recovering;
+  });
+  for (const Symptom& each : symptoms) {
+    if (each.told_as == ToldAs::warning) status.warnings.push_back(each.text);
+    if (each.told_as == ToldAs::reason)
+      status.reason += (status.reason.empty() ? "" : "; ") + each.text;
   }
+  if (halt != symptoms.end()) status.reason = halt->text;
+  const bool serves = halt == symptoms.end() && !status.nodes.empty() &&
+                      status.groups_healthy + status.groups_degraded > 0;
+  status.health = !serves ? "unavailable" : status.reason.empty() ? "ok" : "degraded";
 }
 
 }  // namespace
 
-// One of the words of ClusterStatus::health; the reason in status.reason.
-std::string HeadReports::health(ClusterStatus& status) const {
-  const ClusterMap& map = head_.cluster.map();
+SymptomList HeadReports::symptoms_of_machines(const ClusterStatus& status) const {
   if (status.heads.leader == 0) {
-    status.reason = "no head leads: too few of the heads are in contact with each other";
-    return "unavailable";
+    return {
+        {Ailment::no_leader, "no head leads: too few of the heads are in contact with each other"}};
   }
-  if (const std::string recovery = world_.guard.recovery_text(); !recovery.empty()) {
-    status.reason = recovery;
-    return "unavailable";
-  }
+  if (const std::string recovery = world_.guard.recovery_text(); !recovery.empty())
+    return {{Ailment::recovering, recovery}};
+  SymptomList found;
   // Only the leader hears from all heads.
-  if (head_.service.serving()) append_absent_heads(head_, status);
-  for (const std::string& ailment : ailments(status)) append(status.reason, ailment);
-  if (map.nodes.empty()) {
-    append(status.reason, "no storage node has joined yet");
-    return "unavailable";
+  if (head_.service.serving()) note_absent_heads(head_, status, found);
+  found += ailments(status);
+  if (status.nodes.empty()) {
+    found.push_back({Ailment::no_nodes, "no storage node has joined yet"});
+    return found;
   }
-  for (const NodeStatus& node : status.nodes) {
-    const std::string name = "storage/" + std::to_string(node.view.node);
-    if (node.view.state == NodeState::down) {
-      append(status.reason, name + " at " + node.view.endpoint + " is down, silent for " +
-                                std::to_string(node.silent_ms / 1000) + " s");
-      if (has_hanging_disk(node.heartbeat)) {
-        status.reason += ", because a disk hangs";
-      } else if (has_slow_disk(node.heartbeat)) {
-        status.reason += ", and a disk is very slow";
-      }
-      if (node.view.standing == NodeStanding::out) status.reason += ", and was given up";
-      if (includes(status.maintenance.nodes, node.view.node)) status.reason += ", in maintenance";
-    } else {
-      std::vector<std::string> troubles = troubles_of(node.heartbeat);
-      if (reports_new_losses(head_, node)) troubles.emplace_back("may lack blocks");
-      for (const std::string& trouble : troubles) {
-        append(status.reason, name + " at " + node.view.endpoint + " " + trouble);
-      }
-    }
+  note_nodes(head_, status, found);
+  note_groups(head_, status, found);
+  if (reign_->repairs) found += reign_->repairs->troubles();
+  return found;
+}
+
+Result<void> HeadReports::tell_health(Rows& rows, ClusterStatus& status) {
+  SymptomList found;
+  note_troubled_files(status.troubled_files, found);
+  DFS_VALUE(const std::string missing, missing_text(rows));
+  if (!missing.empty()) found.push_back({Ailment::files_lost, missing});
+  if (reign_->archiving) {
+    status.archive = reign_->archiving->status();
+    const std::string ailment = reign_->archiving->ailment();
+    if (!ailment.empty()) found.push_back({Ailment::archive_old, ailment});
   }
-  if (map.nodes.size() < head_.cluster.pool(0).replicas) {
-    append(status.reason, "there are fewer storage nodes (" + std::to_string(map.nodes.size()) +
-                              ") than copies asked for (" +
-                              std::to_string(head_.cluster.pool(0).replicas) + ")");
-  }
-  for (const std::string& trouble : class_troubles(head_.cluster, head_.members)) {
-    append(status.reason, trouble);
-  }
-  if (status.groups_degraded > 0) {
-    append(status.reason, of_all(status.groups_degraded, map.groups.size()) +
-                              " have fewer live and complete copies than asked for");
-  }
-  if (const std::string repairs = repairs_of(head_.cluster); !repairs.empty()) {
-    append(status.reason, repairs);
-  }
-  if (reign_->repairs) {
-    for (const std::string& trouble : reign_->repairs->troubles()) append(status.reason, trouble);
-  }
-  if (status.groups_down > 0) {
-    append(status.reason, of_all(status.groups_down, map.groups.size()) +
-                              " have too few live copies to be written");
-  }
-  if (status.groups_healthy + status.groups_degraded == 0) return "unavailable";
-  return status.reason.empty() ? "ok" : "degraded";
+  found += world_.watched(status);
+  DFS_VALUE(const SymptomList of_vault, reign_->vault.add_to(rows, status));
+  found += of_vault;
+  found += symptoms_of_machines(status);
+  found += reign_->jobs.runner().failing();
+  note_risks(head_, status, found);
+  put_into_words(found, status);
+  status.machines = list_machines(head_, status);
+  status.findings = findings_of(status, found, head_.replica.time_ms());
+  return world_.add_times(status.findings);
 }
 
 void HeadReports::list_nodes(ClusterStatus& status) {
@@ -242,6 +157,11 @@ void HeadReports::tell_tolerance(ClusterStatus& status) const {
     if (reports_new_losses(head_, node)) absent.nodes.insert(node.view.node);
   }
   status.may_fail = tolerance(cluster, heads, absent);
+  const FileTroubles& files = status.troubled_files;
+  if (status.may_fail.machines > 0 && (files.unreadable + files.lost > 0 || files.counting)) {
+    status.may_fail = {
+        .text = "no machine may fail now; some files may have no good copy within reach"};
+  }
   if (row != nullptr) status.may_fail.text += "; the machine in maintenance counts as stopped";
 }
 
@@ -286,18 +206,10 @@ Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Re
   }
   list_nodes(status);
   count_groups(head_.cluster, status);
+  status.troubled_files = reign_->census.troubles();
   tell_tolerance(status);
   status.incarnation = world_.guard.incarnation();
-  DFS_VALUE(status.reason, missing_text(rows));
-  if (reign_->archiving) {
-    status.archive = reign_->archiving->status();
-    const std::string ailment = reign_->archiving->ailment();
-    if (!ailment.empty()) append(status.reason, ailment);
-  }
-  for (const std::string& reason : world_.watched(status)) append(status.reason, reason);
-  DFS_VALUE(const std::vector<std::string> of_vault, reign_->vault.add_to(rows, status));
-  for (const std::string& reason : of_vault) append(status.reason, reason);
-  status.health = health(status);
+  DFS_CHECK(tell_health(rows, status));
   return status;
 }
 

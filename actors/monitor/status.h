@@ -32,7 +32,8 @@ class HeadReports {
     const TreeLeases& leases;
     const LeaseCounts& lease_counts;
     MonitorNews& news;
-    std::function<std::vector<std::string>(ClusterStatus&)> watched;  // HealthWatch::add_to()
+    std::function<SymptomList(ClusterStatus&)> watched;                  // HealthWatch::add_to()
+    std::function<Result<void>(std::vector<HealthFinding>&)> add_times;  // of FindingBook
   };
   HeadReports(const Leadership& head, std::optional<Reign>& reign, const World& world)
       : head_(head), reign_(reign), world_(world) {}
@@ -54,7 +55,8 @@ class HeadReports {
  private:
   void list_nodes(ClusterStatus& status);
   void tell_tolerance(ClusterStatus& status) const;
-  std::string health(ClusterStatus& status) const;
+  SymptomList symptoms_of_machines(const ClusterStatus& status) const;
+  Result<void> tell_health(Rows& rows, ClusterStatus& status);
 
   const Leadership& head_;
   std::optional<Reign>& reign_;

@@ -55,6 +55,7 @@ struct HealthHookOptions {
   std::string url;
   std::string token_file;
   std::string authorities;  // a file; empty: those of the system
+  std::string heartbeat_url;
 };
 
 inline MonitorSettings with_packs() {

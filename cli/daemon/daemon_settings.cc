@@ -254,6 +254,9 @@ void add_health_hook(Settings& settings, HealthHookOptions& hook) {
   settings.add("health-webhook-ca-file", hook.authorities,
                "trust these certificates for it, and not those of the system");
   settings.storable(Stored::certificates);
+  settings.add("health-heartbeat", hook.heartbeat_url,
+               "the leader gets this URL each minute while all is well");
+  settings.storable(Stored::address);
 }
 
 void add_consensus(Settings& settings, ReplicaSettings& replica) {

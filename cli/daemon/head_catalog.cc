@@ -23,6 +23,12 @@ Result<void> check_hook_address(const std::string& setting, std::string url) {
   return {Code::usage, "--" + setting + " is no address such as https://HOST/PATH"};
 }
 
+Result<void> expect_success(const lock::WebRequest& request) {
+  DFS_VALUE(const lock::WebAnswer answer, lock::send_web_request(request));
+  if (answer.status >= 200 && answer.status <= 299) return {};
+  return {Code::unavailable, "the answer has the status " + std::to_string(answer.status)};
+}
+
 // The function keeps `files`.
 Result<PostHealth> open_health_hook(const HealthHookOptions& hook,
                                     std::vector<std::shared_ptr<const MemoryFile>> files) {
@@ -39,9 +45,15 @@ Result<PostHealth> open_health_hook(const HealthHookOptions& hook,
   return PostHealth([empty, files = std::move(files)](const std::string& json) -> Result<void> {
     lock::WebRequest request = empty;
     request.form = json;
-    DFS_VALUE(const lock::WebAnswer answer, lock::send_web_request(request));
-    if (answer.status >= 200 && answer.status <= 299) return {};
-    return {Code::unavailable, "the answer has the status " + std::to_string(answer.status)};
+    return expect_success(request);
+  });
+}
+
+Result<PostHealth> open_heartbeat(const std::string& url) {
+  if (url.empty()) return PostHealth();
+  DFS_CHECK(check_hook_address("health-heartbeat", url));
+  return PostHealth([url](const std::string&) {
+    return expect_success({.url = url, .timeout = kHealthPostMax});
   });
 }
 
@@ -68,6 +80,11 @@ HeadClients open_head_clients(StoredOptions made) {
     clients.post_health = std::move(*post);
   } else {
     made.note(post.error());
+  }
+  if (Result<PostHealth> beat = open_heartbeat(made.options.health_hook.heartbeat_url)) {
+    clients.send_heartbeat = std::move(*beat);
+  } else {
+    made.note(beat.error());
   }
   clients.troubles = std::move(made.troubles);
   return clients;
@@ -147,6 +164,7 @@ class HeadCatalog : public SettingCatalog {
 
 Result<void> add_catalog(const DaemonOptions& options, MonitorSettings& settings) {
   DFS_VALUE(settings.post_health, open_health_hook(options.health_hook, {}));
+  DFS_VALUE(settings.send_heartbeat, open_heartbeat(options.health_hook.heartbeat_url));
   settings.catalog = std::make_shared<HeadCatalog>(options);
   return {};
 }

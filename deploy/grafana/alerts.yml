@@ -18,6 +18,20 @@ groups:
         annotations:
           summary: No gateway gives metrics, so no other alert about the cluster can fire.
           action: Look at the targets of Prometheus, and run dfsctl cluster status.
+      - alert: ZdfsCriticalFinding
+        expr: zdfs_finding_since_timestamp_seconds{level="critical", muted="no"}
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Files are lost or out of reach ({{ $labels.id }}).
+          action: dfsctl health names the cause and the next step.
+      - alert: ZdfsFinding
+        expr: zdfs_finding_since_timestamp_seconds{level=~"problem|warning", muted="no"}
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has had the finding {{ $labels.id }} for 15 minutes.
+          action: dfsctl health names the cause and the next step.
       - alert: ZdfsDegraded
         expr: zdfs_cluster_health{health="degraded"} == 1
         for: 5m

@@ -2,6 +2,7 @@
 // conversation here; the compiler names its messages until then.
 #pragma once
 
+#include "actors/accounts/machine/health_machine.h"
 #include "actors/accounts/machine/settings_machine.h"
 #include "actors/lock/commands.h"
 #include "actors/lock/lock_commands.h"

@@ -103,7 +103,9 @@ def a_webhook_hears_each_change_of_the_health_once(t):
     chat.wait_for("ok")
     told = [(call["previous"], call["health"]) for call in chat.calls if not call["test"]]
     check_equal([health for _, health in told].count("unavailable"), 1, f"such calls in {told}")
-    check(all(before != after for before, after in told), f"a call without a change: {told}")
+    check_equal([call for call in chat.calls if call["previous"] == call["health"]
+                 and not (call["test"] or call["began"] or call["ended"])], [],
+                "calls without a change")
 
     cluster.ctl("node", "drain", "1")
     wait_until(lambda: cluster.ctl("node", "remove", "1", wanted=None).code == 0, "the removal")
@@ -129,6 +131,45 @@ def only_one_of_the_heads_without_a_majority_calls(t):
         cluster.start(name)
     chat.wait_for("ok")
     check_equal([call["health"] for call in chat.calls].count("unavailable"), 1, str(chat.calls))
+
+
+@test
+@mostly_waits
+def all_doors_show_one_finding_and_a_mute_brings_the_heartbeat_back(t):
+    beats = []
+
+    class Watcher(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            beats.append(self.path)
+            self.send_response(200)
+            self.end_headers()
+
+        def log_message(self, *_):
+            pass
+
+    watcher, chat, cluster = Chat(t), Chat(t), LoopServers(t)
+    watcher.RequestHandlerClass = Watcher
+    for number in (1, 2, 3):
+        cluster.start(number)
+    cluster.wait_whole()
+    cluster.ctl("settings", "set", *QUICK, f"health-webhook={chat.url}",
+                "health-webhook-token-file=" + write_bytes(t.path("token"), b"hush"))
+    cluster.runs[3].end()
+    wait_until(lambda: any(name.startswith("machine-down/") for call in chat.calls
+                           for name in call["began"]), "the call")
+    finding = cluster.status()["findings"][0]
+    check_equal(finding["code"], "machine-down", "the first finding")
+    for command, code in (("health", 1), ("cluster status", 0), ("doctor", 1)):
+        check(finding["cause"] in cluster.ctl(*command.split(), wanted=code).out, command)
+    cluster.ctl("settings", "set", f"health-heartbeat={watcher.url}")
+    cluster.ctl("health", "mute", "machine-down/nobody", wanted=3)
+    cluster.ctl("health", "mute", finding["id"], "--for", "91d", wanted=2)
+    check_equal(beats, [], "heartbeats during a problem")
+    cluster.ctl("health", "mute", finding["id"], "--for", "90d")
+    check("muted until" in cluster.ctl("health").out, "the muted finding")
+    wait_until(lambda: beats, "a heartbeat")
+    cluster.ctl("health", "unmute", finding["id"])
+    cluster.ctl("health", wanted=1)
 
 
 @test

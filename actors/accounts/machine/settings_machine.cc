@@ -6,7 +6,6 @@ namespace {
 
 constexpr const char* kSettingsKey = "all-settings";
 constexpr const char* kSettingsVersionKey = "all-settings-version";
-constexpr const char* kToldHealthKey = "health";
 
 }  // namespace
 
@@ -18,11 +17,6 @@ Result<uint64_t> settings_version(Rows& rows) {
 Result<std::vector<StoredSetting>> stored_settings(Rows& rows) {
   DFS_VALUE(const auto row, rows.get<SettingsRow>(kSettingsKey));
   return row.value_or(SettingsRow()).settings;
-}
-
-Result<std::string> told_health(Rows& rows) {
-  DFS_VALUE(const auto row, rows.get<HealthRow>(kToldHealthKey));
-  return row.value_or(HealthRow()).health;
 }
 
 Result<SettingsChanged> keep_settings(PendingRows& rows, const KeepSettings& command) {
@@ -57,11 +51,6 @@ Result<SettingsChanged> keep_settings(PendingRows& rows, const KeepSettings& com
   rows.put(kSettingsKey, row);
   rows.put(kSettingsVersionKey, SettingsVersionRow{command.version});
   return SettingsChanged{command.version, rows.receipt()};
-}
-
-Result<HealthKept> keep_health(PendingRows& rows, const KeepHealth& command) {
-  rows.put(kToldHealthKey, HealthRow{command.health});
-  return HealthKept();
 }
 
 }  // namespace dfs::lock

@@ -1,5 +1,5 @@
-// The settings of the cluster, and the health that its webhook got last: rows, commands and
-// operations. They are beside the users because each change belongs into the audit.
+// The settings of the cluster: rows, commands and operations. They are beside the users because
+// each change belongs into the audit.
 #pragma once
 
 #include <string>
@@ -33,12 +33,6 @@ struct SettingsVersionRow {
   DFS_FIELDS(version)
 };
 
-struct HealthRow {
-  static constexpr bool kVersioned = false;
-  std::string health = "ok";
-  DFS_FIELDS(health)
-};
-
 // A checked ChangeSettings. Error: `conflict`, the settings have changed since the check.
 struct KeepSettings {
   uint64_t base = 0;  // the version that the leader has checked against
@@ -51,16 +45,9 @@ struct KeepSettings {
   DFS_MESSAGE(KeepSettings, base, version, set, unset, by, source)
 };
 
-struct KeepHealth {
-  std::string health;
-  DFS_MESSAGE(KeepHealth, health)
-};
-
 Result<SettingsChanged> keep_settings(PendingRows& rows, const KeepSettings& command);
-Result<HealthKept> keep_health(PendingRows& rows, const KeepHealth& command);
 
 Result<uint64_t> settings_version(Rows& rows);
 Result<std::vector<StoredSetting>> stored_settings(Rows& rows);
-Result<std::string> told_health(Rows& rows);
 
 }  // namespace dfs::lock

@@ -34,30 +34,39 @@ uint32_t percent_of(const NodeStatus& node) {
 
 }  // namespace
 
-std::vector<std::string> ailments(const ClusterStatus& status) {
-  std::vector<std::string> found;
+SymptomList ailments(const ClusterStatus& status) {
+  SymptomList found;
+  const auto add_filling = [&](const std::string& name, uint32_t percent, NodeId node,
+                               MemberId head) {
+    if (percent < kDiskWarnPercent) return;
+    found.push_back({Ailment::disk_filling, name + " is " + std::to_string(percent) + "% full",
+                     percent < kDiskAlarmPercent ? ToldAs::finding_only : ToldAs::reason, node,
+                     head});
+  };
   for (const HeadStatus& head : status.heads.heads) {
     const std::string name = "head " + std::to_string(head.head);
-    const uint32_t percent = percent_full(head.disk_bytes, head.disk_free_bytes);
-    if (!head.full.empty()) {
-      found.push_back(name + " takes no changes, since the disk of " + head.full + " is full");
-    } else if (percent >= kDiskAlarmPercent) {
-      found.push_back("the disk of " + name + " is " + std::to_string(percent) + "% full");
+    const auto add = [&](Ailment ailment, std::string text) {
+      found.push_back({.ailment = ailment, .text = std::move(text), .head = head.head});
+    };
+    if (head.full.empty()) {
+      add_filling("the disk of " + name, percent_full(head.disk_bytes, head.disk_free_bytes), 0,
+                  head.head);
+    } else {
+      add(Ailment::head_full,
+          name + " takes no changes, since the disk of " + head.full + " is full");
     }
     if (!head.damaged.empty()) {
-      found.push_back("the table of " + name + " is damaged (" + head.damaged + "), and " +
-                      (has_good_table(status.heads) ? "it fetches a good one"
-                                                    : "no head has a good one: restore the heads"));
+      add(Ailment::table_damaged,
+          "the table of " + name + " is damaged (" + head.damaged + "), and " +
+              (has_good_table(status.heads) ? "it fetches a good one"
+                                            : "no head has a good one: restore the heads"));
     }
-    if (is_off(head)) {
-      found.push_back("the clock of " + name + " is " + ahead_text(head.clock_off_ms));
-    }
+    if (is_off(head))
+      add(Ailment::clock_wrong, "the clock of " + name + " is " + ahead_text(head.clock_off_ms));
   }
   for (const NodeStatus& node : status.nodes) {
-    const uint32_t percent = percent_of(node);
-    if (percent < kDiskAlarmPercent || !node.heartbeat.accepts_writes) continue;
-    found.push_back("storage/" + std::to_string(node.view.node) + " is " + std::to_string(percent) +
-                    "% full");
+    if (!node.heartbeat.accepts_writes) continue;
+    add_filling("storage/" + std::to_string(node.view.node), percent_of(node), node.view.node, 0);
   }
   return found;
 }

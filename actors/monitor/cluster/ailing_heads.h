@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "actors/monitor/health/symptom.h"
 #include "messages/cluster.h"
 #include "messages/events.h"
 
 namespace dfs {
 
-// Reasons for a status that is not "ok", each a sentence.
-std::vector<std::string> ailments(const ClusterStatus& status);
+SymptomList ailments(const ClusterStatus& status);
 
 class AilmentWatch {
  public:

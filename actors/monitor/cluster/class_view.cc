@@ -52,25 +52,28 @@ bool ClassView::accepts_writes(NodeId node) const {
   return view != nullptr && is_on(*view) && (!disks || disks->accepts_writes);
 }
 
-std::vector<std::string> class_troubles(const ClusterView& cluster, const Members& members) {
+SymptomList class_troubles(const ClusterView& cluster, const Members& members) {
   const ClusterMap& map = cluster.map();
-  std::vector<std::string> troubles;
+  SymptomList troubles;
   for (const PoolView& pool : map.pools) {
     if (pool.disk_class.empty() || pool.retired) continue;
     const auto nodes = static_cast<size_t>(
         std::count_if(map.nodes.begin(), map.nodes.end(),
                       [&](const NodeView& node) { return node.has_class(pool.disk_class); }));
     if (nodes >= pool.redundancy().nodes()) continue;
-    troubles.push_back("fewer storage nodes have disks of class " + pool.disk_class + " (" +
-                       std::to_string(nodes) + ") than pool " + pool.name + " needs (" +
-                       std::to_string(pool.redundancy().nodes()) + ")");
+    troubles.push_back({Ailment::too_few_machines,
+                        "fewer storage nodes have disks of class " + pool.disk_class + " (" +
+                            std::to_string(nodes) + ") than pool " + pool.name + " needs (" +
+                            std::to_string(pool.redundancy().nodes()) + ")"});
   }
   for (const ClassView& disks : ClassView::all(cluster, members)) {
     for (const NodeView& node : map.nodes) {
       const bool takes_others = node.state == NodeState::up && members.accepts_writes(node.node);
       if (!takes_others || !disks.is_on(node) || disks.accepts_writes(node.node)) continue;
-      troubles.push_back("storage/" + std::to_string(node.node) + " at " + node.endpoint +
-                         " has no room on its disks of class " + disks.name());
+      troubles.push_back({Ailment::disk_full,
+                          "storage/" + std::to_string(node.node) + " at " + node.endpoint +
+                              " has no room on its disks of class " + disks.name(),
+                          ToldAs::reason, node.node});
     }
   }
   return troubles;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/monitor/cluster/members.h"
+#include "actors/monitor/health/symptom.h"
 
 namespace dfs {
 
@@ -35,6 +36,6 @@ class ClassView {
 };
 
 // What the health of the cluster says about classes: pools with too few nodes, and full disks.
-std::vector<std::string> class_troubles(const ClusterView& cluster, const Members& members);
+SymptomList class_troubles(const ClusterView& cluster, const Members& members);
 
 }  // namespace dfs

@@ -131,6 +131,7 @@ struct MonitorSettings {
   Duration unreachable_after = {};
   Duration forget_gateway_after = std::chrono::minutes(10);  // of a bad health because of it
   PostHealth post_health = {};                               // empty: there is no webhook
+  PostHealth send_heartbeat = {};                            // it gets no body
   Duration health_delay = std::chrono::seconds(10);  // a change lasts so long before the call
   bool keeps_trends = false;                         // for the plots of the console
   vault::Settings vault = {};

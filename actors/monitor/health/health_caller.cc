@@ -1,7 +1,7 @@
 #include "actors/monitor/health/health_caller.h"
 
-#include "actors/accounts/machine/settings_machine.h"
 #include "broker/backoff.h"
+#include "messages/cluster/finding_words.h"
 
 namespace dfs {
 
@@ -11,6 +11,32 @@ namespace {
 constexpr Duration kLeaderSettles = std::chrono::seconds(3);
 constexpr Backoff kHealthCallPauses(std::chrono::seconds(1), std::chrono::seconds(30));
 constexpr size_t kTestersMax = 64;
+
+// Fills in `began` and `ended`. Returns what the webhook knows after this call.
+lock::HealthRow compare_findings(const lock::HealthRow& before, bool sees_all, HealthNews& news) {
+  lock::HealthRow after{news.health};
+  for (const HealthFinding& each : news.findings) {
+    const bool is_known =
+        std::ranges::any_of(before.findings, [&](const auto& old) { return old.covers(each); });
+    if (!is_known && is_loud(each)) news.began.push_back(each.id);
+    if (is_known || is_loud(each)) after.findings.push_back(lock::KeptFinding::of(each));
+  }
+  for (const lock::KeptFinding& old : before.findings) {
+    if (std::ranges::count(news.findings, old.id, &HealthFinding::id) > 0) continue;
+    sees_all ? news.ended.push_back(old.id) : after.findings.push_back(old);
+  }
+  // Otherwise the new finding may have taken them in.
+  if (news.began.empty()) {
+    for (const std::string& id : news.ended) news.text += "\nThis has ended: " + id;
+  }
+  return after;
+}
+
+// A muted finding that comes and goes must not call by way of the word.
+bool is_hushed(const ClusterStatus& status) {
+  return status.health == "degraded" && !has_loud_problem(status) &&
+         std::ranges::any_of(status.findings, &HealthFinding::muted_until_ms);
+}
 
 }  // namespace
 
@@ -23,8 +49,8 @@ void HealthCaller::forget_calls() {
   delivering_.clear();
   waiting_.clear();
   failure_.clear();
-  differs_ = {};
-  last_.clear();
+  differs_.clear();
+  last_.reset();
 }
 
 void HealthCaller::follow_reign() {
@@ -33,24 +59,46 @@ void HealthCaller::follow_reign() {
   led_ = {};
 }
 
-void HealthCaller::tick(Duration step) {
+Result<void> HealthCaller::recall() {
+  if (last_) return {};
+  Rows rows(rows_);
+  DFS_VALUE(last_, lock::told_health(rows));
+  return {};
+}
+
+// Whether one of them has. Several short changes do not add up.
+bool HealthCaller::has_lasted(const std::vector<std::string>& changes, Duration step) {
+  std::map<std::string, Duration> before = std::exchange(differs_, {});
+  Duration longest = {};
+  for (const std::string& each : changes)
+    longest = std::max(longest, differs_[each] = before[each] + step);
+  return longest > head_.settings.health_delay;
+}
+
+lock::KeepHealth HealthCaller::entry_for(const lock::HealthRow& told) const {
+  if (head_.replica.level() < kFencingLevel) return {told.health};
+  return {told.health, told.findings};
+}
+
+void HealthCaller::tick(const ClusterStatus* status, Duration step) {
   follow_reign();
   led_ += step;
-  if (!head_.works() || !head_.settings.post_health) return forget_calls();
-  Rows rows(rows_);
-  const Result<std::string> told = last_.empty() ? lock::told_health(rows) : last_;
-  const Result<ClusterStatus> status = status_();
-  if (!told || !status) return;
-  last_ = *told;
-  differs_ = status->health == last_ ? Duration::zero() : differs_ + step;
+  if (status == nullptr || !head_.settings.post_health) return forget_calls();
+  if (!recall()) return;
   // A new leader counts each silence from 0, so it may not see yet what is wrong.
-  const Duration unsure = status->health == kHealthOk ? head_.settings.patience() : Duration();
-  if (differs_ <= head_.settings.health_delay || led_ <= kLeaderSettles + unsure) return;
+  const bool sees_all = led_ > kLeaderSettles + head_.settings.patience();
+  HealthNews news = health_news(head_, *status, last_->health);
+  const lock::HealthRow told = compare_findings(*last_, sees_all, news);
+  std::vector<std::string> changes = news.began;
+  changes.insert(changes.end(), news.ended.begin(), news.ended.end());
+  if (news.health != news.previous && !is_hushed(*status)) changes.emplace_back("the word");
+  if (!has_lasted(changes, step) || led_ <= kLeaderSettles) return;
+  if (news.health == kHealthOk && !sees_all) return;
   if (waiting_.size() >= kWaitingMax)
     waiting_.erase(waiting_.begin() + 1);  // the first is under way
-  waiting_.push_back({health_news(head_, status->health, last_, status->reason), head_.bus.now()});
-  last_ = status->health;
-  differs_ = {};
+  waiting_.push_back({std::move(news), head_.bus.now(), told});
+  last_ = told;
+  differs_.clear();
   if (delivering_.size() == 0) delivering_.spawn(deliver());
 }
 
@@ -62,7 +110,7 @@ Task<void> HealthCaller::deliver() {
       head_.bus.log(Level::info, "health webhook called", {{"health", call.news.health}});
       // If the log does not take it, the next leader repeats the call.
       if (head_.replica.level() >= kServersLevel) {
-        head_.service.propose(lock::KeepHealth{call.news.health}, [](const Result<Outcome>&) {});
+        head_.service.propose(entry_for(call.told), [](const Result<Outcome>&) {});
       }
     } else if (failure_.empty()) {
       head_.bus.log(Level::warn, "the health webhook fails; the head tries again",
@@ -82,11 +130,15 @@ Task<void> HealthCaller::deliver() {
 
 void HealthCaller::on(const Envelope& envelope, const NoteOutage&) {
   follow_reign();
-  last_ = kHealthUnavailable;
+  if (const Result<void> known = recall(); !known)
+    return head_.service.refuse(envelope, known.error());
+  last_->health = kHealthUnavailable;
+  const auto outage = lock::KeptFinding::of(no_majority_finding({}, 0));
+  if (std::ranges::count(last_->findings, outage) == 0) last_->findings.push_back(outage);
   if (head_.replica.level() < kServersLevel) {
     return head_.service.answer_with(envelope, Result<HealthKept>(HealthKept()));
   }
-  head_.service.change_with(envelope, Type::KeepHealth, encode(lock::KeepHealth{last_}));
+  head_.service.change_with(envelope, Type::KeepHealth, encode(entry_for(*last_)));
 }
 
 void HealthCaller::on(const Envelope& envelope, const TestHealthWebhook&) {
@@ -101,7 +153,7 @@ Task<void> HealthCaller::test() {
   const Result<ClusterStatus> status = status_();
   Result<WebhookTested> tested = WebhookTested{head_.replica.id()};
   if (status) {
-    HealthNews news = health_news(head_, status->health, status->health, status->reason);
+    HealthNews news = health_news(head_, *status, status->health);
     news.text = "This is a test. " + news.text;
     news.test = true;
     const Result<void> posted = DFS_AWAIT(post_news(head_, news));

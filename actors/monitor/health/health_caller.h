@@ -1,5 +1,6 @@
-// The leader tells the webhook each change of the health. The log keeps what the webhook got last,
-// so the next leader repeats nothing. OutageAlarm covers the time without a leader.
+// The leader tells the webhook each change of the health, and each finding of weight that begins
+// or ends. The log keeps what the webhook got last, so the next leader repeats nothing. OutageAlarm
+// covers the time without a leader.
 #pragma once
 
 #include <deque>
@@ -7,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/accounts/machine/health_machine.h"
 #include "actors/monitor/health/health_news.h"
 #include "messages/cluster/health.h"
 
@@ -23,7 +25,8 @@ class HealthCaller {
 
   void on(const Envelope& envelope, const NoteOutage& request);
   void on(const Envelope& envelope, const TestHealthWebhook& request);
-  void tick(Duration step);
+  // `status` is null while this head does not lead.
+  void tick(const ClusterStatus* status, Duration step);
   void stop();
   // Why the webhook does not take the present call; empty: it does.
   const std::string& failure() const { return failure_; }
@@ -32,10 +35,14 @@ class HealthCaller {
   struct Waiting {
     HealthNews news;
     Instant since;
+    lock::HealthRow told;
   };
 
   void follow_reign();
   void forget_calls();
+  Result<void> recall();
+  bool has_lasted(const std::vector<std::string>& changes, Duration step);
+  lock::KeepHealth entry_for(const lock::HealthRow& told) const;
   Task<void> deliver();
   Task<void> test();
 
@@ -44,8 +51,8 @@ class HealthCaller {
   const std::function<Result<ClusterStatus>()> status_;
   uint64_t reign_ = 0;
   Duration led_ = {};
-  std::string last_;  // the health of the latest call, also of one that waits
-  Duration differs_ = {};
+  std::optional<lock::HealthRow> last_;      // after the latest call, also one that waits
+  std::map<std::string, Duration> differs_;  // how long each change has lasted
   std::deque<Waiting> waiting_;
   std::string failure_;
   std::vector<Envelope> testers_;  // they share one call

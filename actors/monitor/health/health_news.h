@@ -20,11 +20,19 @@ struct HealthNews {
   MemberId head = 0;  // that calls
   int64_t time_ms = 0;
   bool test = false;
-  DFS_FIELDS(text, cluster, health, previous, reason, head, time_ms, test)
+  std::vector<HealthFinding> findings = {};
+  std::vector<std::string> began = {};  // the ids of those that are new or worse
+  std::vector<std::string> ended = {};
+  DFS_FIELDS(text, cluster, health, previous, reason, head, time_ms, test, findings, began, ended)
 };
 
-HealthNews health_news(const Leadership& head, const std::string& health,
-                       const std::string& previous, const std::string& reason);
+// Whether it has weight, and nobody has muted it.
+bool is_loud(const HealthFinding& finding);
+bool has_loud_problem(const ClusterStatus& status);
+
+HealthNews health_news(const Leadership& head, const ClusterStatus& status,
+                       const std::string& previous);
+Task<Result<void>> call_outside(Bus& bus, PostHealth post, std::string body);  // on the pool
 // One attempt, on the pool. Error: `not_found`, the head has no webhook.
 Task<Result<void>> post_news(const Leadership& head, HealthNews news);
 

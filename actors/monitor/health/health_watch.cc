@@ -31,6 +31,7 @@ void HealthWatch::stop() {
   scope_.clear();
   reach_.stop();
   caller.stop();
+  heartbeat_.stop();
   alarm.stop();
 }
 
@@ -41,20 +42,40 @@ Task<void> HealthWatch::keep_ticking() {
     reach_.tick(kHealthTick);
     gateways.tick(kHealthTick);
     alarm.tick(kHealthTick);
-    caller.tick(kHealthTick);
+    pass_status_on();
   }
 }
 
-std::vector<std::string> HealthWatch::add_to(ClusterStatus& status) const {
-  std::vector<std::string> reasons = gateways.add_to(status);
+void HealthWatch::pass_status_on() {
+  if (!head_.works()) {
+    caller.tick(nullptr, kHealthTick);
+    return heartbeat_.tick(nullptr, kHealthTick);
+  }
+  const Result<ClusterStatus> status = status_();
+  if (!status) return;
+  book.note(status->findings, kHealthTick);
+  caller.tick(&*status, kHealthTick);
+  heartbeat_.tick(&*status, kHealthTick);
+}
+
+SymptomList HealthWatch::add_to(ClusterStatus& status) const {
+  SymptomList found = gateways.add_to(status);
   for (NodeStatus& node : status.nodes) {
     node.unreached_by = reach_.witnesses_against(node.view.node);
-    if (!node.unreached_by.empty()) reasons.push_back(unreached_text(node));
+    if (node.unreached_by.empty()) continue;
+    found.push_back(
+        {Ailment::node_unreachable, unreached_text(node), ToldAs::reason, node.view.node});
   }
-  if (!caller.failure().empty()) {
-    status.warnings.push_back("the health webhook does not take a call: " + caller.failure());
-  }
-  return reasons;
+  const auto add_failure = [&found](const std::string& name, const std::string& why) {
+    if (why.empty()) return;
+    found.push_back({.ailment = Ailment::webhook_fails,
+                     .text = "the health " + name + " does not take a call: " + why,
+                     .told_as = ToldAs::warning,
+                     .subject = name});
+  };
+  add_failure("webhook", caller.failure());
+  add_failure("heartbeat", heartbeat_.failure());
+  return found;
 }
 
 }  // namespace dfs

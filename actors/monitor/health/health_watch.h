@@ -1,8 +1,10 @@
 // Owns what watches the health beyond heartbeats, and gives it one tick each second.
 #pragma once
 
+#include "actors/monitor/health/finding_book.h"
 #include "actors/monitor/health/gateway_roll.h"
 #include "actors/monitor/health/health_caller.h"
+#include "actors/monitor/health/heartbeat_caller.h"
 #include "actors/monitor/health/outage_alarm.h"
 #include "actors/monitor/health/reach_watch.h"
 
@@ -14,24 +16,31 @@ class HealthWatch {
   HealthWatch(const Leadership& head, Disk& disk, Table& rows, GatewayRoll::World of_gateways,
               std::function<Result<ClusterStatus>()> status)
       : gateways(head, std::move(of_gateways)),
-        caller(head, rows, std::move(status)),
+        caller(head, rows, status),
         alarm(head, disk, rows),
+        book(head, rows, status),
         head_(head),
+        status_(std::move(status)),
+        heartbeat_(head),
         reach_(head) {}
 
   void begin();  // the replica is open
   void stop();
-  // Adds what it knows to a status that has its nodes. Returns the reasons against a good health.
-  std::vector<std::string> add_to(ClusterStatus& status) const;
+  // Adds what it knows to a status that has its nodes.
+  SymptomList add_to(ClusterStatus& status) const;
 
   GatewayRoll gateways;
   HealthCaller caller;
   OutageAlarm alarm;
+  FindingBook book;
 
  private:
   Task<void> keep_ticking();
+  void pass_status_on();
 
   const Leadership& head_;
+  const std::function<Result<ClusterStatus>()> status_;
+  HeartbeatCaller heartbeat_;
   ReachWatch reach_;
   TaskScope scope_;  // last: its flow uses all of the above
 };

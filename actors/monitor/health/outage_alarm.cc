@@ -1,6 +1,8 @@
 #include "actors/monitor/health/outage_alarm.h"
 
-#include "actors/accounts/machine/settings_machine.h"
+#include "actors/accounts/machine/health_machine.h"
+#include "actors/monitor/health/machine_list.h"
+#include "messages/cluster/finding_words.h"
 
 namespace dfs {
 
@@ -41,16 +43,29 @@ void OutageAlarm::tick(Duration step) {
   if (!called_ && settings.post_health && leaderless_ > wait) scope_.spawn(raise());
 }
 
-HealthNews OutageAlarm::news(size_t others_in_contact) const {
+HealthNews OutageAlarm::news(const std::set<MemberId>& in_contact) const {
   Rows rows(rows_);
-  Result<std::string> previous = std::string();
+  Result<lock::HealthRow> previous = lock::HealthRow{""};
   if (head_.replica.staleness()) previous = lock::told_health(rows);
-  const std::string reason =
-      "no head leads; head " + std::to_string(head_.replica.id()) + " is in contact with " +
-      std::to_string(others_in_contact) + " of the " +
-      std::to_string(head_.replica.places().size() - 1) +
-      " other heads. Start the missing heads, or mend the network between them";
-  return health_news(head_, kHealthUnavailable, previous ? *previous : "", reason);
+  ClusterStatus status;
+  status.health = kHealthUnavailable;
+  status.heads = head_.replica.status();
+  for (const NodeView& node : head_.cluster.map().nodes) status.nodes.push_back({node, {}});
+  status.machines = list_machines(head_, status);
+  for (MachineStatus& machine : status.machines) {
+    machine.answers = std::ranges::any_of(machine.heads, [&](MemberId id) {
+      return id == head_.replica.id() || in_contact.contains(id);
+    });
+  }
+  const int64_t since_ms = head_.bus.wall_ms() - leaderless_ / std::chrono::milliseconds(1);
+  status.findings = {no_majority_finding(status.machines, since_ms)};
+  status.reason = "no head leads; head " + std::to_string(head_.replica.id()) +
+                  " is in contact with " + std::to_string(in_contact.size()) + " of the " +
+                  std::to_string(head_.replica.places().size() - 1) +
+                  " other heads. Start the missing heads, or mend the network between them";
+  HealthNews told = health_news(head_, status, previous ? previous->health : "");
+  told.began = {status.findings.front().id};
+  return told;
 }
 
 Task<void> OutageAlarm::raise() {
@@ -61,7 +76,7 @@ Task<void> OutageAlarm::raise() {
   const Duration stagger = kAlarmStagger * (own - heads.begin());
   DFS_AWAIT(sleep(head_.bus, stagger));
   calling_ = true;
-  size_t in_contact = 0;
+  std::set<MemberId> in_contact;
   bool steps_back = false;
   CallOptions options;
   options.deadline = kAlarmAnsweredWithin;
@@ -70,7 +85,7 @@ Task<void> OutageAlarm::raise() {
     const std::string address = "monitor/" + std::to_string(heads[i].id);
     const auto answer = DFS_AWAIT(head_.calls.ask(address, GetHeadAlarm(), options));
     if (!answer) continue;
-    ++in_contact;
+    in_contact.insert(heads[i].id);
     const HeadAlarm& other = answer->message;
     called_ = other.called;
     steps_back = other.called || other.calling || other.has_leader;

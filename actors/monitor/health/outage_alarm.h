@@ -5,6 +5,7 @@
 // cluster is back. A file keeps that debt over a restart.
 #pragma once
 
+#include <set>
 #include <string>
 
 #include "actors/disk.h"
@@ -28,7 +29,7 @@ class OutageAlarm {
  private:
   std::string debt_file() const { return head_.settings.directory + "/outage-told"; }
   HeadAlarm own_alarm() const;
-  HealthNews news(size_t others_in_contact) const;
+  HealthNews news(const std::set<MemberId>& in_contact) const;
   Task<void> raise();
   Task<void> note_outage();
 

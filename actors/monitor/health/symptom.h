@@ -74,4 +74,9 @@ struct Symptom {
 };
 using SymptomList = std::vector<Symptom>;
 
+inline SymptomList& operator+=(SymptomList& all, const SymptomList& more) {
+  all.insert(all.end(), more.begin(), more.end());
+  return all;
+}
+
 }  // namespace dfs

@@ -97,6 +97,7 @@ void JobRunner::note_step(Slot& slot, Lane& lane, const JobStep& step) {
       head_.bus.log(Level::warn, "a job has left work out",
                     {{"job", slot.job.kind.id}, {"why", step.outcome.error().describe()}});
     }
+    if (lane.trouble.empty()) lane.troubled_since = head_.bus.now();
     lane.has_failed = true;
     lane.trouble = step.outcome.error().text.substr(0, kJobTroubleBytesMax);
   } else if (step.deleted > 0 && !lane.has_failed) {
@@ -119,6 +120,25 @@ Duration JobRunner::end_pass(Slot& slot, Lane& lane) {
   lane.trouble.clear();
   if (slot.gate.bytes_done() > 0 && view_of(slot).idle) slot.gate.count_anew();
   return slot.job.pace().rest;
+}
+
+SymptomList JobRunner::failing() const {
+  constexpr Duration kBorne = std::chrono::minutes(10);
+  SymptomList found;
+  for (const Slot& slot : slots_) {
+    for (const auto& [number, lane] : slot.lanes) {
+      const Duration age = head_.bus.now() - lane.troubled_since;
+      if (lane.trouble.empty() || age < kBorne) continue;
+      const std::string job = slot.job.kind.id;
+      found.push_back({.ailment = Ailment::job_fails,
+                       .text = "the job " + job + " keeps failing: " + lane.trouble,
+                       .told_as = ToldAs::finding_only,
+                       .subject = job,
+                       .age_ms = static_cast<uint64_t>(age / std::chrono::milliseconds(1))});
+      break;
+    }
+  }
+  return found;
 }
 
 std::string JobRunner::trouble_of(const JobKind& kind, JobLane lane) const {

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 
+#include "actors/monitor/health/symptom.h"
 #include "actors/monitor/jobs/job.h"
 #include "messages/tasks.h"
 
@@ -27,6 +28,7 @@ class JobRunner {
 
   std::string trouble_of(const JobKind& kind, JobLane lane) const;
   std::vector<TaskView> tasks(bool with_idle) const;
+  SymptomList failing() const;  // the jobs that have kept failing for ten minutes
 
  private:
   struct Lane {
@@ -38,6 +40,7 @@ class JobRunner {
     bool has_deleted = false;  // in this pass
     bool has_failed = false;   // likewise
     std::string trouble = {};  // of the last pass that has ended, or of this one
+    Instant troubled_since = {};
   };
   struct Slot {
     Slot(const Leadership& head, LeaderJob& its_job)

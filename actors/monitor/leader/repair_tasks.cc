@@ -181,10 +181,10 @@ std::string Repairs::missing_room(const std::string& id) const {
          ", and leaves the last space to users; add a disk or a machine, or remove files";
 }
 
-std::vector<std::string> Repairs::troubles() const {
-  std::vector<std::string> troubles;
+SymptomList Repairs::troubles() const {
+  SymptomList troubles;
   const std::string room = missing_room("repair");
-  if (!room.empty()) troubles.push_back("the repair waits: " + room);
+  if (!room.empty()) troubles.push_back({Ailment::repair_lacks_room, "the repair waits: " + room});
   std::set<GroupId> groups;
   for (const auto& [key, parked] : parked_) {
     const GroupView* const group = world_.cluster.group(key.first);
@@ -192,8 +192,9 @@ std::vector<std::string> Repairs::troubles() const {
   }
   if (groups.empty()) return troubles;
   troubles.push_back(
-      "no node that is up has some blocks of group " + enumerated({groups.begin(), groups.end()}) +
-      "; bring back the missing nodes and disks, or remove the files that dfsctl fsck names");
+      {Ailment::copies_missing,
+       "no node that is up has some blocks of group " + enumerated({groups.begin(), groups.end()}) +
+           "; bring back the missing nodes and disks, or remove the files that dfsctl fsck names"});
   return troubles;
 }
 

@@ -17,6 +17,7 @@
 #include "actors/monitor/cluster/growth.h"
 #include "actors/monitor/cluster/members.h"
 #include "actors/monitor/cluster/settings.h"
+#include "actors/monitor/health/symptom.h"
 #include "actors/monitor/leader/block_audit.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"
@@ -61,7 +62,7 @@ class Repairs {
   // What a rebalance would move.
   std::vector<PlannedMove> plan() const;
   // For the health: what only an administrator can mend.
-  std::vector<std::string> troubles() const;
+  SymptomList troubles() const;
 
   // The live and complete copies of a group, or of its band.
   static size_t complete_live(const ClusterView& cluster, const GroupView& group);

@@ -15,6 +15,7 @@ namespace dfs {
 struct HeadClients {
   std::optional<lock::OutsideLogIns> outside = {};
   std::optional<PostHealth> post_health = {};
+  std::optional<PostHealth> send_heartbeat = {};
   std::vector<std::string> troubles = {};
 };
 

@@ -83,6 +83,7 @@ Task<void> LiveSettings::open_clients() {
     if (!ran || version != version_) continue;
     if (clients->outside) lock_->use(std::move(*clients->outside));
     if (clients->post_health) settings_.post_health = std::move(*clients->post_health);
+    if (clients->send_heartbeat) settings_.send_heartbeat = std::move(*clients->send_heartbeat);
     troubles_.insert(troubles_.end(), clients->troubles.begin(), clients->troubles.end());
     clients_version_ = version;
   }

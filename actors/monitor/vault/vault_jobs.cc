@@ -17,20 +17,24 @@ std::string counted_text(uint64_t count, const std::string& noun) {
   return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
-std::vector<std::string> ailments_of(const VaultStatus& vault) {
-  std::vector<std::string> reasons;
+SymptomList ailments_of(const VaultStatus& vault, MemberId leader) {
+  SymptomList reasons;
   const std::string age = span_text(static_cast<int64_t>(vault.age_ms));
   const std::string why = vault.trouble.empty() ? "" : " (" + vault.trouble + ")";
-  if (!vault.doubt.empty()) reasons.push_back(vault.doubt);
+  if (!vault.doubt.empty()) reasons.push_back({Ailment::vault_in_doubt, vault.doubt});
   if (vault.age_ms > vault.patience_ms) {
-    reasons.push_back((vault.point_index == 0 ? "the vault has no point after " + age
-                                              : "the vault is " + age + " behind") +
-                      why);
+    const std::string lag = vault.point_index == 0 ? "the vault has no point after " + age
+                                                   : "the vault is " + age + " behind";
+    reasons.push_back({.ailment = Ailment::vault_behind,
+                       .text = lag + why,
+                       .head = leader,
+                       .age_ms = vault.age_ms});
   }
   if (vault.unreadable_objects > 0) {
-    reasons.push_back("the newest point of the vault lacks " +
-                      counted_text(vault.unreadable_objects, "object") +
-                      " that no node gives; dfsctl fsck names the files");
+    reasons.push_back(
+        {Ailment::vault_in_doubt, "the newest point of the vault lacks " +
+                                      counted_text(vault.unreadable_objects, "object") +
+                                      " that no node gives; dfsctl fsck names the files"});
   }
   return reasons;
 }
@@ -152,43 +156,49 @@ Result<VaultStatus> VaultJobs::status_of(Rows& rows, const std::optional<VaultRo
   return status;
 }
 
-Result<std::vector<std::string>> VaultJobs::add_to(Rows& rows, ClusterStatus& status) const {
+Result<SymptomList> VaultJobs::add_to(Rows& rows, ClusterStatus& status) const {
   DFS_VALUE(const auto row, vault_of(rows));
   DFS_VALUE(status.vault, status_of(rows, row));
   DFS_VALUE(const ShapesRow shapes, shapes_of(rows));
+  SymptomList found = ailments_of(status.vault, status.heads.leader);
+  const auto warn = [&found](Ailment ailment, std::string text) {
+    found.push_back({ailment, std::move(text), ToldAs::warning});
+  };
   // A snapshot may name such an object for a year. The health must tell of new troubles meanwhile.
   if (status.vault.lost_objects > 0) {
-    status.warnings.push_back("the restore could not bring " +
-                              counted_text(status.vault.lost_objects, "object") +
-                              " back; dfsctl vault check names the files");
+    warn(Ailment::vault_damaged, "the restore could not bring " +
+                                     counted_text(status.vault.lost_objects, "object") +
+                                     " back; dfsctl vault check names the files");
   }
   const bool is_drill = row && row->role == VaultRole::rehearsal;
   if (is_drill) {
-    status.warnings.emplace_back("this cluster is a rehearsal; nothing saves what is written here");
-    return ailments_of(status.vault);
+    warn(Ailment::vault_restoring,
+         "this cluster is a rehearsal; nothing saves what is written here");
+    return found;
   }
   for (const WantedShape& wanted : shapes.wanted) {
-    status.warnings.push_back(shape_text(world_.head.cluster, wanted));
+    warn(Ailment::vault_restoring, shape_text(world_.head.cluster, wanted));
   }
   if (row && row->away.objects > 0) {
-    status.warnings.push_back(amount(row->away.bytes) +
-                              " are still on their way from the vault; see dfsctl vault status");
+    warn(Ailment::vault_restoring,
+         amount(row->away.bytes) +
+             " are still on their way from the vault; see dfsctl vault status");
   }
   if (status.vault.lost_points > 0) {
-    status.warnings.push_back("the vault has lost " +
-                              counted_text(status.vault.lost_points, "point") +
-                              "; dfsctl vault points lists those that remain");
+    warn(Ailment::vault_damaged, "the vault has lost " +
+                                     counted_text(status.vault.lost_points, "point") +
+                                     "; dfsctl vault points lists those that remain");
   }
   if (row && row->beyond_repair > 0) {
-    status.warnings.push_back("the last check of the vault has found " +
-                              counted_text(row->beyond_repair, "bad key") +
-                              " that the cluster cannot send again; see dfsctl vault check");
+    warn(Ailment::vault_damaged, "the last check of the vault has found " +
+                                     counted_text(row->beyond_repair, "bad key") +
+                                     " that the cluster cannot send again; see dfsctl vault check");
   }
-  std::vector<std::string> ailments = ailments_of(status.vault);
   if (status.vault.away_objects > 0 && !fetcher_.trouble().empty()) {
-    ailments.push_back("some content does not come from the vault: " + fetcher_.trouble());
+    found.push_back({Ailment::vault_fetch_fails,
+                     "some content does not come from the vault: " + fetcher_.trouble()});
   }
-  return ailments;
+  return found;
 }
 
 }  // namespace dfs

@@ -1,6 +1,7 @@
 // All that one leader does for the vault (../vault.md).
 #pragma once
 
+#include "actors/monitor/health/symptom.h"
 #include "actors/monitor/jobs/job_runner.h"
 #include "actors/monitor/vault/errands.h"
 #include "actors/monitor/vault/fetcher.h"
@@ -31,7 +32,7 @@ class VaultJobs {
   Errands& errands() { return errands_; }
 
   // Fills in `vault`, and adds to `warnings`. Returns why the health is not "ok".
-  Result<std::vector<std::string>> add_to(Rows& rows, ClusterStatus& status) const;
+  Result<SymptomList> add_to(Rows& rows, ClusterStatus& status) const;
 
  private:
   Result<VaultStatus> status_of(Rows& rows, const std::optional<VaultRow>& row) const;

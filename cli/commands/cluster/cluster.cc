@@ -8,6 +8,7 @@
 #include "cli/local/broker_doors.h"
 #include "cli/parsing/time_text.h"
 #include "cli/terminal/colours.h"
+#include "cli/views/findings_view.h"
 #include "cli/views/nodes_view.h"
 #include "cli/views/tokens_view.h"
 #include "cli/views/vault_view.h"
@@ -153,18 +154,7 @@ std::string maintained_text(const MaintenanceStatus& maintenance) {
          (maintenance.by.empty() ? "" : ", by " + printable(maintenance.by));
 }
 
-void print_summary(Context& context, const StatusView& view) {
-  const ClusterStatus& status = view.status;
-  const PoolView pool = status.pools.empty() ? PoolView() : status.pools.front();
-  std::string health = painted_for(STDOUT_FILENO, colour_of_state(status.health), status.health);
-  if (!status.reason.empty()) health += " (" + status.reason + ")";
-  context.print("cluster  " + status.cluster);
-  context.print("health   " + health);
-  context.print("heads    " + std::to_string(view.heads.list.heads.size()) + ", " +
-                leader_text(view.heads.list));
-  if (!status.may_fail.text.empty()) context.print("safety   " + printable(status.may_fail.text));
-  if (!status.maintenance.nodes.empty())
-    context.print("service  " + maintained_text(status.maintenance));
+void print_warnings(Context& context, const ClusterStatus& status) {
   if (const std::string warnings = warnings_text(status); !warnings.empty()) {
     context.print("warning  " + painted_for(STDOUT_FILENO, Colour::warning, warnings));
   }
@@ -180,6 +170,28 @@ void print_summary(Context& context, const StatusView& view) {
                   painted_for(STDOUT_FILENO, Colour::warning,
                               "the keys are not saved; run: dfsctl cluster save-keys FILE"));
   }
+}
+
+void print_summary(Context& context, const StatusView& view) {
+  const ClusterStatus& status = view.status;
+  const PoolView pool = status.pools.empty() ? PoolView() : status.pools.front();
+  std::string health = painted_for(STDOUT_FILENO, colour_of_state(status.health), status.health);
+  // The findings say the same for people. Scripts read the reason and the warnings.
+  const bool is_brief = isatty(STDOUT_FILENO) != 0 && !status.findings.empty();
+  if (!status.reason.empty() && !is_brief) health += " (" + status.reason + ")";
+  context.print("cluster  " + status.cluster);
+  context.print("health   " + health);
+  context.print("heads    " + std::to_string(view.heads.list.heads.size()) + ", " +
+                leader_text(view.heads.list));
+  if (!status.may_fail.text.empty()) context.print("safety   " + printable(status.may_fail.text));
+  if (!status.maintenance.nodes.empty())
+    context.print("service  " + maintained_text(status.maintenance));
+  for (const HealthFinding& each : status.findings) {
+    if (!is_brief && each.severity == severity::kNotice) continue;
+    context.print(finding_line(each));
+    context.print(finding_facts(each, false).front());
+  }
+  if (!is_brief) print_warnings(context, status);
   context.print("monitor  " + status.monitor + ", up " +
                 human_duration(std::chrono::milliseconds(status.uptime_ms)) + ", log index " +
                 std::to_string(status.applied) + ", map epoch " + std::to_string(status.epoch));

@@ -23,6 +23,7 @@ void print_diagnosis(Context& context, const Diagnosis& diagnosis) {
   if (context.json()) {
     JsonLine line;
     line.add("command", context.command).add("topic", diagnosis.topic).add("severity", severity);
+    if (!diagnosis.finding.empty()) line.add("finding", diagnosis.finding);
     return context.print(line.add("text", diagnosis.text).add("remedy", diagnosis.remedy).str());
   }
   std::string topic = diagnosis.topic;
@@ -30,7 +31,7 @@ void print_diagnosis(Context& context, const Diagnosis& diagnosis) {
   severity.resize(kColumn, ' ');
   const Colour colour = is_ok ? Colour::good : is_problem ? Colour::bad : Colour::warning;
   context.print(painted_for(STDOUT_FILENO, colour, severity) + topic + printable(diagnosis.text));
-  if (!is_ok) context.print(std::string(2 * kColumn, ' ') + diagnosis.remedy);
+  if (!is_ok) context.print(std::string(2 * kColumn, ' ') + printable(diagnosis.remedy));
 }
 
 int doctor(Context& context) {

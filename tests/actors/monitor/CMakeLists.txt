@@ -39,6 +39,7 @@ dfs_test_suite(monitor
   content/copy_files_test.cc
   content/objects_test.cc
   content/packs_test.cc
+  health/findings_test.cc
   health/health_test.cc
   health/trend_test.cc
   history/activity_test.cc

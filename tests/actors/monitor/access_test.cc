@@ -8,6 +8,7 @@
 
 #include "actors/common/ticket_checker.h"
 #include "actors/monitor/operation_table.h"
+#include "messages/cluster/health.h"
 #include "messages/crypto/grant.h"
 #include "messages/crypto/join_token.h"
 #include "messages/encoding/names.h"
@@ -59,7 +60,7 @@ const std::set<Type> kServedForPacks = {
 const std::set<Type> kServedForSettings = {
     Type::ListSettings, Type::ChangeSettings, Type::GetOwnSettings,    Type::ReportGateway,
     Type::GetHeadAlarm, Type::NoteOutage,     Type::TestHealthWebhook, Type::TryLogIns,
-    Type::GetTrends,    Type::ShareTrends};
+    Type::GetTrends,    Type::ShareTrends,    MuteFinding::kType};
 const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
                                             Type::ListSnapshotSchedules,
                                             CheckMoment::kType,

@@ -62,17 +62,22 @@ TEST_SUITE("monitor") {
     ClusterStatus status;
     status.heads.heads = {head_with(50)};
     status.nodes = {node_with(50)};
+    const auto texts = [&] {
+      std::vector<std::string> all;
+      for (const Symptom& each : ailments(status)) all.push_back(each.text);
+      return all;
+    };
     CHECK(ailments(status).empty());
     status.heads.heads = {head_with(4, 365 * int64_t{86'400'000})};
     status.nodes = {node_with(3)};
-    CHECK(ailments(status) ==
+    CHECK(texts() ==
           std::vector<std::string>{"the disk of head 2 is 96% full",
                                    "the clock of head 2 is 365 days ahead of that of the group",
                                    "storage/3 is 97% full"});
     status.heads.heads[0].full = "/srv/head";
     status.heads.heads[0].clock_off_ms = 0;
     status.nodes.clear();
-    CHECK(ailments(status) ==
+    CHECK(texts() ==
           std::vector<std::string>{"head 2 takes no changes, since the disk of /srv/head is full"});
   }
 }

@@ -9,6 +9,7 @@ namespace {
 struct HookRecord {
   std::vector<std::string> calls;
   bool fails = false;
+  int heartbeats = 0;
   std::vector<std::string> closed;  // ports that take no new connection
 };
 
@@ -21,6 +22,10 @@ MonitorSettings watching_settings(HookRecord& record) {
     if (record.fails) return {Code::unavailable, "it is away"};
     record.calls.push_back(json);
     return {};
+  };
+  settings.send_heartbeat = [&record](const std::string&) {
+    ++record.heartbeats;
+    return Result<void>();
   };
   settings.examiner = [&record](const ExamineMachine&) {
     return MachineFacts{"", record.closed, {}};
@@ -145,6 +150,82 @@ TEST_SUITE("monitor") {
     cluster.pass(5s);
     CHECK(cluster.has_call(2, "ok"));
     CHECK(cluster.calls.size() == 3);
+  }
+
+  TEST_CASE("the webhook hears of a second finding, and of its end, although the word stays") {
+    WatchedCluster cluster;
+    cluster.nodes[1].blocks_bad = 1;
+    cluster.pass(5s);
+    cluster.deaf = "storage/2";
+    cluster.pass(20s);
+    cluster.deaf.clear();
+    cluster.pass(15s);
+    REQUIRE(cluster.calls.size() == 3);
+    CHECK(cluster.calls[1].find("\"began\":[\"node-unreachable/") != std::string::npos);
+    CHECK(cluster.calls[2].find("\"ended\":[\"node-unreachable/") != std::string::npos);
+    CHECK(cluster.has_call(2, "degraded"));
+  }
+
+  TEST_CASE("a new leader knows since when a finding lasts") {
+    WatchedCluster cluster;
+    cluster.nodes[1].blocks_bad = 1;
+    cluster.pass(70s);
+    const int64_t since_ms = cluster.status().findings.at(0).since_ms;
+    cluster.restart();
+    cluster.pass(90s);
+    CHECK(cluster.status().findings.at(0).since_ms == since_ms);
+    for (const uint64_t blocks : {0, 1}) {
+      cluster.nodes[1].blocks_bad = blocks;
+      cluster.pass(3s);
+    }
+    CHECK(cluster.status().findings.at(0).since_ms > since_ms + 150'000);
+  }
+
+  TEST_CASE("a problem stops the heartbeat, unless it is muted") {
+    WatchedCluster cluster;
+    cluster.pass(60s);
+    CHECK(cluster.heartbeats == 2);
+    cluster.nodes[1].blocks_bad = 1;
+    cluster.pass(70s);
+    CHECK(cluster.heartbeats == 2);
+    CHECK(cluster.ask(MuteFinding{"none", 1000}).code() == Code::not_found);
+    REQUIRE(cluster.ask(MuteFinding{cluster.status().findings.at(0).id, 40'000}).ok());
+    cluster.pass(3s);
+    CHECK(cluster.heartbeats == 3);
+    CHECK(cluster.status().health == "degraded");
+    for (const uint64_t blocks : {0, 1, 0, 1}) {
+      cluster.nodes[1].blocks_bad = blocks;
+      cluster.pass(5s);
+    }
+    CHECK(cluster.calls.size() == 2);  // the first beginning, and its end
+    cluster.pass(25s);
+    CHECK(cluster.has_call(2, "degraded"));
+  }
+
+  TEST_CASE("a mute does not cover a finding that gets worse or spreads") {
+    HealthFinding finding{.id = "disk-full", .severity = "problem", .machines = {"b"}};
+    const auto mute = lock::KeptFinding::of(finding);
+    CHECK(mute.covers(finding));
+    SUBCASE("worse") {
+      finding.severity = "critical";
+    }
+    SUBCASE("spread") {
+      finding.machines = {"a", "b"};
+    }
+    CHECK_FALSE(mute.covers(finding));
+  }
+
+  TEST_CASE("64 findings can be muted") {
+    WatchedCluster cluster;
+    for (size_t i = 0; i <= lock::kMutesMax; ++i) {
+      const std::string name = "host" + std::to_string(i) + "/10.1.0." + std::to_string(i) + ":80";
+      cluster.report(name, 1);
+      cluster.pass(12s);
+      const Code code =
+          cluster.ask(MuteFinding{cluster.status().findings.at(0).id, kMuteMsMax}).code();
+      CHECK(code == (i < lock::kMutesMax ? Code::ok : Code::too_large));
+      cluster.report(name, 1, true);
+    }
   }
 
   TEST_CASE("16 changes wait for a webhook that is away, and the latest is the last") {

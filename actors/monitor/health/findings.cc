@@ -1,0 +1,226 @@
+#include "actors/monitor/health/findings.h"
+
+#include <list>
+
+#include "actors/monitor/health/finding_texts.h"
+#include "messages/cluster/finding_words.h"
+
+namespace dfs {
+
+namespace {
+
+// A cause, with the symptoms that it explains.
+struct Incident {
+  Ailment ailment;
+  std::string subject;
+  std::vector<std::string> machines = {};
+  SymptomList symptoms = {};          // its own first
+  std::vector<Incident> causes = {};  // of unreadable files
+
+  bool is(std::initializer_list<Ailment> some) const {
+    return std::ranges::count(some, ailment) > 0;
+  }
+  bool has(Ailment wanted) const {
+    return std::ranges::count(symptoms, wanted, &Symptom::ailment) > 0;
+  }
+  bool is_on(const std::string& machine) const { return std::ranges::count(machines, machine) > 0; }
+  bool stops_machine() const { return is({Ailment::machine_down, Ailment::maintenance}); }
+  bool takes_copies() const {
+    using enum Ailment;
+    return stops_machine() ||
+           is({node_down, node_unreachable, disk_hangs, disk_failed, blocks_damaged}) ||
+           (ailment == disk_slow && symptoms.front().told_as == ToldAs::reason);
+  }
+};
+
+const MachineStatus* machine_with(const ClusterStatus& status, const Symptom& symptom) {
+  const auto found = std::ranges::find_if(status.machines, [&](const MachineStatus& each) {
+    return std::ranges::count(each.nodes, symptom.node) +
+               std::ranges::count(each.heads, symptom.head) +
+               std::ranges::count(each.gateways, symptom.gateway) >
+           0;
+  });
+  return found == status.machines.end() ? nullptr : &*found;
+}
+
+Ailment ailment_behind(const ClusterStatus& status, const Symptom& symptom,
+                       const MachineStatus* machine) {
+  const bool is_silence =
+      symptom.ailment == Ailment::node_down || symptom.ailment == Ailment::head_silent;
+  if (!is_silence || machine == nullptr) return symptom.ailment;
+  if (std::ranges::find_first_of(machine->nodes, status.maintenance.nodes) != machine->nodes.end())
+    return Ailment::maintenance;
+  return machine->answers ? symptom.ailment : Ailment::machine_down;
+}
+
+std::list<Incident> incidents_of(const ClusterStatus& status, const SymptomList& symptoms) {
+  std::list<Incident> all;
+  for (const Symptom& symptom : symptoms) {
+    const MachineStatus* const machine = machine_with(status, symptom);
+    Incident fresh{ailment_behind(status, symptom, machine), ""};
+    const FindingScope scope = finding_kind(fresh.ailment).scope;
+    if (scope == FindingScope::subject) fresh.subject = symptom.subject;
+    if (scope == FindingScope::machine && machine != nullptr) fresh.subject = machine->name;
+    auto known = std::ranges::find_if(all, [&](const Incident& each) {
+      return each.ailment == fresh.ailment && each.subject == fresh.subject;
+    });
+    if (known == all.end()) known = all.insert(known, std::move(fresh));
+    known->symptoms.push_back(symptom);
+    if (machine != nullptr && !known->is_on(machine->name))
+      known->machines.push_back(machine->name);
+  }
+  all.sort([](const Incident& a, const Incident& b) {
+    return std::tie(a.ailment, a.subject) < std::tie(b.ailment, b.subject);
+  });
+  return all;
+}
+
+// Both are on the same machines.
+bool explains_locally(const Incident& cause, const Incident& effect) {
+  using enum Ailment;
+  if (cause.is({disk_hangs, disk_slow}) && cause.takes_copies())
+    return effect.is({machine_down, head_silent, head_behind, gateway_silent, door_closed});
+  if (cause.stops_machine())
+    return effect.is({head_behind, gateway_silent, clock_wrong, node_unreachable, door_closed});
+  if (cause.is({disk_failed})) return effect.is({blocks_damaged, head_silent});
+  if (cause.is({disk_full})) return effect.is({head_full, disk_filling});
+  if (cause.is({head_full})) return effect.is({head_behind, head_silent, disk_filling});
+  if (cause.is({certificate_ended, door_closed, gateway_refuses})) return effect.is({probe_fails});
+  return false;
+}
+
+bool explains(const Incident& cause, const Incident& effect) {
+  using enum Ailment;
+  if (cause.is({no_leader, recovering})) return !effect.is({no_leader, keys_unsaved});
+  const auto is_shared = [&](const std::string& machine) { return cause.is_on(machine); };
+  if (!effect.machines.empty() && std::ranges::all_of(effect.machines, is_shared) &&
+      explains_locally(cause, effect))
+    return true;
+  if (effect.is({job_fails}) && (effect.subject == "vault" || effect.subject == "fetch"))
+    return cause.is({vault_behind, vault_in_doubt, vault_fetch_fails});
+  if (cause.is({vault_behind})) return effect.is({vault_in_doubt});
+  if (cause.is({disk_full, head_full}))
+    return effect.is({repair_would_not_fit, archive_old, probe_fails, job_fails});
+  if (cause.is({files_lost, files_unreadable, repair_lacks_room}))
+    return effect.is({copies_missing});
+  if (!cause.takes_copies() && !cause.is({no_nodes, too_few_machines})) return false;
+  return effect.is({copies_missing, writes_refused, archive_old, probe_fails});
+}
+
+void join_effects(std::list<Incident>& all) {
+  for (Incident& cause : all) {
+    std::erase_if(all, [&](const Incident& effect) {
+      if (&effect == &cause || !explains(cause, effect)) return false;
+      cause.symptoms.insert(cause.symptoms.end(), effect.symptoms.begin(), effect.symptoms.end());
+      return true;
+    });
+  }
+}
+
+// Each of the failures alone would have left the files within reach.
+void join_causes_of_unreadable(std::list<Incident>& all) {
+  const auto files = std::ranges::find(all, Ailment::files_unreadable, &Incident::ailment);
+  if (files == all.end()) return;
+  std::erase_if(all, [&](const Incident& cause) {
+    if (!cause.takes_copies()) return false;
+    files->causes.push_back(cause);
+    files->symptoms.insert(files->symptoms.end(), cause.symptoms.begin(), cause.symptoms.end());
+    if (!cause.subject.empty() && !files->is_on(cause.subject))
+      files->machines.push_back(cause.subject);
+    return true;
+  });
+}
+
+// The advice behind a semicolon stays in the details.
+std::string clause_of(std::string_view pattern, const Incident& incident) {
+  const std::string& told = incident.symptoms.front().text;
+  std::string text;
+  for (const char c : pattern) {
+    if (c == '@') {
+      text += machines_phrase(incident.machines);
+    } else if (c == '$') {
+      text += told.substr(0, std::min(told.find("; "), told.find(". ")));
+    } else {
+      text += c;
+    }
+  }
+  return text;
+}
+
+void word_causes(const Incident& files, HealthFinding& finding) {
+  const std::vector<Incident>& causes = files.causes;
+  const auto cause_of = [](const Incident& each) {
+    return clause_of(finding_kind(each.ailment).cause, each);
+  };
+  if (std::ranges::all_of(causes, &Incident::stops_machine)) {
+    const bool is_one = causes.size() == 1;
+    finding.cause =
+        as_sentence(machines_phrase(files.machines) + (is_one ? " is down" : " are down"));
+    finding.step = is_one ? "Start it." : "Start them.";
+  } else if (causes.size() <= 2) {
+    finding.cause = as_sentence(cause_of(causes[0]) +
+                                (causes.size() == 1 ? "" : ", and " + cause_of(causes[1])));
+  } else {
+    finding.cause = as_sentence("nodes or disks have failed on " + machines_phrase(files.machines));
+  }
+}
+
+// The usual sentence of a kind may promise more than this cluster gives.
+std::string effect_of(const ClusterStatus& status, const Incident& incident) {
+  const auto takes_blocks = [](const NodeStatus& node) {
+    return node.view.state == NodeState::up && node.heartbeat.accepts_writes;
+  };
+  if (incident.is({Ailment::disk_full}) && std::ranges::none_of(status.nodes, takes_blocks))
+    return "the cluster has no room for new files";
+  if (incident.takes_copies() && status.troubled_files.counting)
+    return "some files may be out of reach, and the cluster is counting them";
+  if (incident.takes_copies() &&
+      (incident.has(Ailment::writes_refused) || incident.has(Ailment::probe_fails)))
+    return "some writes may fail, and the cluster survives fewer failures";
+  return clause_of(finding_kind(incident.ailment).effect, incident);
+}
+
+HealthFinding finding_for(const ClusterStatus& status, const Incident& incident, int64_t now_ms) {
+  const FindingKind& kind = finding_kind(incident.ailment);
+  HealthFinding finding{kind.code + (incident.subject.empty() ? "" : "/" + incident.subject),
+                        kind.code,
+                        kind.severity,
+                        now_ms - static_cast<int64_t>(incident.symptoms.front().age_ms),
+                        as_sentence(effect_of(status, incident)),
+                        as_sentence(clause_of(kind.cause, incident)),
+                        as_sentence(clause_of(kind.step, incident)),
+                        kind.command,
+                        incident.machines};
+  if (incident.is({Ailment::no_leader})) finding = no_majority_finding(status.machines, now_ms);
+  if (incident.is({Ailment::files_lost})) finding.files = status.troubled_files.lost;
+  if (incident.is({Ailment::files_unreadable})) finding.files = status.troubled_files.unreadable;
+  if (!incident.causes.empty()) word_causes(incident, finding);
+  // What leaves the health ok is no problem.
+  const bool spoils = std::ranges::count(incident.symptoms, ToldAs::reason, &Symptom::told_as) > 0;
+  if (!spoils && is_at_least(finding, severity::kProblem)) finding.severity = severity::kWarning;
+  for (const Symptom& each : incident.symptoms) {
+    if (finding.details.size() < kFindingDetailsMax) finding.details.push_back(each.text);
+  }
+  return finding;
+}
+
+}  // namespace
+
+std::vector<HealthFinding> findings_of(const ClusterStatus& status, const SymptomList& symptoms,
+                                       int64_t now_ms) {
+  std::list<Incident> incidents = incidents_of(status, symptoms);
+  join_effects(incidents);
+  join_causes_of_unreadable(incidents);
+  std::vector<HealthFinding> findings;
+  for (Incident& each : incidents) {
+    std::ranges::sort(each.machines);
+    findings.push_back(finding_for(status, each, now_ms));
+  }
+  std::ranges::stable_sort(findings, std::greater(), [](const HealthFinding& each) {
+    return rank_of_severity(each.severity);
+  });
+  if (findings.size() > kFindingsMax) findings.resize(kFindingsMax);
+  return findings;
+}
+
+}  // namespace dfs
