@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "broker/config.h"
+#include "broker/recent_log.h"
 #include "messages/codec.h"
 
 namespace dfs {
@@ -173,6 +174,7 @@ std::string format_event(Level level, std::string_view actor, std::string_view e
 void log_event(Level level, std::string_view actor, std::string_view event,
                std::initializer_list<LogField> fields) {
   const std::shared_ptr<const Log> log = current_log();
+  recent_log().add(level, module_of(actor), event, fields);
   if (!enabled(*log, level, actor)) return;
   log->logger->log(spdlog_level(level),
                    spdlog::string_view_t(format_event(level, actor, event, fields)));

@@ -71,6 +71,7 @@ class Context {
   bool no_cache = false;           // of content, on this machine
   bool trusts_events = false;      // see ClientSettings
   std::vector<DoubtfulMoment> doubtful_moments = {};
+  std::function<Result<void>()> look_up;  // finds the machine that an argument names
   std::function<int()> run;
   // Does what the command line said, when it is clear which moments it meant.
   int perform();

@@ -249,7 +249,8 @@ void Context::interrupt() {
 }
 
 int Context::perform() {
-  const auto settled = settle_moments(*this);
+  Result<void> settled = settle_moments(*this);
+  if (settled && look_up) settled = look_up();
   return settled ? run() : fail("", settled.error());
 }
 
@@ -262,6 +263,7 @@ void Context::begin_command() {
   doubtful_moments.clear();
   links = Links::followed;
   no_cache = false;
+  look_up = nullptr;
   run = nullptr;
   freshness_.reset();
   status_ = kExitOk;

@@ -130,9 +130,15 @@ struct Heartbeat {
   std::vector<ClassSpace> classes = {};  // by name
   KeptSpace kept = {};
   std::vector<NodeId> unreached = {};  // other nodes that do not answer this one
+  std::string version = {};            // of its program
+  uint64_t uptime_ms = 0;
+  std::vector<MachineDisk> disks = {};  // the status has them only in `machines`
+  std::string closed_door = {};         // of its server: why one does not open
+  std::string probe_failure = {};       // why a disk does not give back what the node has written
   DFS_MESSAGE(Heartbeat, node, boot, sequence, epoch, total_bytes, used_bytes, blocks, jobs_queued,
               bytes_written, bytes_read, accepts_writes, blocks_bad, directories,
-              directories_failed, losses, jobs, denied, blocks_stranded, classes, kept, unreached)
+              directories_failed, losses, jobs, denied, blocks_stranded, classes, kept, unreached,
+              version, uptime_ms, disks, closed_door, probe_failure)
 
   // Then it takes no writes, but it is not full.
   bool all_disks_failed() const {
@@ -273,7 +279,11 @@ struct GatewayStatus {
   std::string source = {};  // its IP address
   uint64_t silent_ms = 0;
   std::string trouble = {};  // why it cannot serve; empty: it can
-  DFS_FIELDS(name, source, silent_ms, trouble)
+  NodeId node = 0;           // of its server; 0: it runs apart
+  std::string host = {};     // the label of its machine
+  std::string version = {};
+  uint64_t uptime_ms = 0;
+  DFS_FIELDS(name, source, silent_ms, trouble, node, host, version, uptime_ms)
 };
 
 // Objects that hold the content of files, of now or of history; and those that died, as long as the

@@ -69,6 +69,16 @@ Result<Requester> TicketChecker::judge(const Envelope& envelope) {
                kAskAgainMs};
 }
 
+Result<Requester> TicketChecker::judge_unheard(const Envelope& envelope, TicketKeys stored) {
+  TicketJudge by_stored;
+  by_stored.learn(std::move(stored.cluster), stored.version, std::move(stored.keys),
+                  std::move(stored.revoked));
+  TicketJudge& newer = judge_.version() > by_stored.version() ? judge_ : by_stored;
+  DFS_VALUE(const Ticket* const ticket,
+            newer.judge(envelope.header.ticket, time_ms_ ? time_ms_() : bus_.wall_ms()));
+  return requester_of(*ticket);
+}
+
 Task<void> TicketChecker::ask() {
   CallOptions options;
   options.deadline = kAskDeadline;

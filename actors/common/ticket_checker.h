@@ -40,6 +40,8 @@ class TicketChecker {
   // keys are not known or it was not heard for too long which log-ins ended (cause `reason`:
   // "unheard"); that is asked for then.
   Result<Requester> judge(const Envelope& envelope);
+  // The same by the newer of `stored` and what was heard, however old that is.
+  Result<Requester> judge_unheard(const Envelope& envelope, TicketKeys stored);
 
  private:
   // As it was at that moment, or later.

@@ -51,6 +51,7 @@ void CertificateWatch::look() {
 // A renewal writes two files, so a pair that does not fit may be right at the next look.
 void CertificateWatch::seen(const Result<CertificateText>& text) {
   reading_ = false;
+  trouble_lasts_ = !trouble_.empty();
   if (text && *text == text_) return trouble_.clear();
   const Result<void> taken = text ? take(*text) : Result<void>(text.error());
   if (taken) {

@@ -26,6 +26,8 @@ class CertificateWatch {
   void start(uint32_t port);
   // Reads the files now. If they are no good, the present certificate stays.
   void look();
+  // Why the files were no good at the last two looks, or empty.
+  std::string trouble() const { return trouble_lasts_ ? trouble_ : ""; }
 
  private:
   void seen(const Result<CertificateText>& text);
@@ -40,6 +42,7 @@ class CertificateWatch {
   int64_t ends_ms_ = 0;
   uint32_t port_ = 0;
   std::string trouble_;  // that the log has told of
+  bool trouble_lasts_ = false;
   bool reading_ = false;
   Bus::TimerId look_timer_ = 0;
   Bus::TimerId note_timer_ = 0;

@@ -1,6 +1,7 @@
 #include "actors/gateway/gateway.h"
 
 #include "actors/gateway/certificate_watch.h"
+#include "actors/gateway/common/door_probe.h"
 #include "actors/gateway/events/senders.h"
 #include "actors/gateway/front.h"
 #include "actors/gateway/http/port.h"
@@ -41,12 +42,16 @@ struct Gateway::State {
         senders(front.sessions().guest()->client, watching, crew->traffic, settings.s3.ticket,
                 settings.s3.root),
         webhooks(settings.webhooks),
-        policy_of(settings.policy_of) {
+        policy_of(settings.policy_of),
+        probe(bus, settings.probe_period, [this] { return open_doors(); }) {
     self.name = settings.name;
     self.key.bytes = settings.s3.ticket.substr(0, kTicketBytesMax);
     self.serves_s3 = !settings.s3.listen.empty();
     self.settings.own = settings.own;
     front.heads().unsettled = settings.unsettled;
+    front.heads().condition = [this, &bus, version = settings.version, started = bus.now()] {
+      return condition(version, started, bus.now());
+    };
     Member& member = crew->members[gateway::Crew::kMain];
     member.servers = &servers;
     member.s3 = &s3;
@@ -81,6 +86,24 @@ struct Gateway::State {
   // Empty if the port is not open.
   std::string url_of(const gateway::HttpPort& port) const {
     return port.address().empty() ? "" : (is_secure() ? "https://" : "http://") + port.address();
+  }
+
+  std::vector<gateway::OwnDoor> open_doors() const {
+    std::vector<gateway::OwnDoor> doors = {{web_port.address(), "/health/live", is_secure()},
+                                           {s3_port.address(), "/minio/health/live", is_secure()}};
+    std::erase_if(doors, [](const gateway::OwnDoor& door) { return door.address.empty(); });
+    return doors;
+  }
+
+  GatewayCondition condition(const std::string& version, Instant started, Instant now) {
+    const std::string of_web = web_port.overload();
+    return {.version = version,
+            .uptime_ms = static_cast<uint64_t>((now - started) / std::chrono::milliseconds(1)),
+            .certificate_ends_ms = crew->traffic.certificate_ends_ms,
+            .certificate_trouble = certificates.trouble().substr(0, kTroubleBytesMax),
+            .overload = of_web.empty() ? s3_port.overload() : of_web,
+            .lacks_memory = front.uploads().is_starved(now),
+            .probe_failure = probe.failure().substr(0, kTroubleBytesMax)};
   }
 
   Result<void> open_ports() {
@@ -138,6 +161,7 @@ struct Gateway::State {
   }
 
   void finish_requests(std::function<void()> finished) {
+    probe.stop();
     web_port.close();
     s3_port.close();
     front.close();
@@ -166,6 +190,7 @@ struct Gateway::State {
   gateway::EventSenders senders;
   gateway::Webhooks webhooks;
   const std::function<GatewayPolicy(const SettingValues&)> policy_of;
+  gateway::DoorProbe probe;
   ReportGateway self;
   TaskScope stopping;
 };

@@ -37,7 +37,9 @@ struct GatewaySettings {
   std::function<GatewayPolicy(const SettingValues& stored)> policy_of = {};
   // Of a server: what its node or its head still lacks; empty: nothing.
   std::function<std::string()> unsettled = {};
-  bool needs_ports = true;  // false: it starts although a port is taken; see open_ports()
+  bool needs_ports = true;     // false: it starts although a port is taken; see open_ports()
+  Duration probe_period = {};  // between two requests to its own ports; 0: it sends none
+  std::string version = {};    // of the program
 };
 
 namespace gateway {

@@ -1,6 +1,8 @@
 #include "actors/monitor/authority.h"
 
+#include "actors/accounts/machine/operations.h"
 #include "actors/monitor/access.h"
+#include "messages/cluster/examination.h"
 #include "messages/crypto/fence_proof.h"
 #include "messages/reasons.h"
 
@@ -45,6 +47,23 @@ bool Authority::is_let_in(const Envelope& envelope, const OperationRow& row) {
   return false;
 }
 
+// Without a leader, a head soon believes no ticket. But an administrator must still see the
+// machines. No log-in can end while no head leads, unless only this head is cut off.
+Result<Requester> Authority::judge_ticket(const Envelope& envelope) {
+  Result<Requester> who = ticket_checker_.judge(envelope);
+  const Type type = envelope.header.type;
+  const bool shows_machines =
+      type == GetStatus::kType || type == ListHeads::kType || type == GetMachineLog::kType;
+  if (who.code() != Code::unavailable || !shows_machines || head_.replica.status().leader != 0)
+    return who;
+  Rows rows(users_);
+  Result<TicketKeys> stored = lock::ticket_keys(rows);
+  if (!stored) return who;
+  Result<Requester> known = ticket_checker_.judge_unheard(envelope, std::move(*stored));
+  if (known) return known;
+  return who;  // another head may know a newer key
+}
+
 Result<void> Authority::judge_asker(const Envelope& envelope, const OperationRow& row) {
   if (row.access == Access::everybody) return {};
   if (envelope.header.ticket.empty() && is_entitled(row.access, envelope)) return {};
@@ -53,7 +72,7 @@ Result<void> Authority::judge_asker(const Envelope& envelope, const OperationRow
                  "only storage nodes and heads ask this of each other",
                  {{"reason", reason::kRole}}};
   }
-  auto who = ticket_checker_.judge(envelope);
+  auto who = judge_ticket(envelope);
   if (!who) return who.error();
   asker_ = std::move(*who);
   asker_is_cluster_ = false;

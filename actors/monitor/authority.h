@@ -12,8 +12,10 @@ namespace dfs {
 
 class Authority {
  public:
-  Authority(const Leadership& head, std::optional<Reign>& reign, TicketChecker& ticket_checker)
-      : head_(head), reign_(reign), ticket_checker_(ticket_checker) {}
+  // `users` has the rows of the lock actor.
+  Authority(const Leadership& head, std::optional<Reign>& reign, TicketChecker& ticket_checker,
+            Table& users)
+      : head_(head), reign_(reign), ticket_checker_(ticket_checker), users_(users) {}
 
   bool authenticates() const { return head_.cluster.authentication() == Authentication::required; }
   // Finds out who asks; false when that was refused.
@@ -30,11 +32,13 @@ class Authority {
   uint64_t denied() const { return denied_; }
 
  private:
+  Result<Requester> judge_ticket(const Envelope& envelope);
   Result<void> judge_asker(const Envelope& envelope, const OperationRow& row);
 
   const Leadership& head_;
   std::optional<Reign>& reign_;
   TicketChecker& ticket_checker_;
+  Table& users_;
   Requester asker_ = superuser();
   bool asker_is_cluster_ = true;  // one of its nodes or heads
   uint64_t denied_ = 0;

@@ -242,6 +242,30 @@ void ServerRequests::on(const Envelope& envelope, const ExamineCluster&) {
   if (examination_askers_.size() == 1) scope_.spawn(examine_cluster());
 }
 
+// Without a leader, a node soon believes no pass of a user. So the head asks it.
+void ServerRequests::on(const Envelope& envelope, const GetMachineLog& request) {
+  constexpr size_t kFetchesMax = 64;
+  if (request.node == 0) return on(envelope, ExamineMachine{{}, true});
+  const NodeView* const node = head_.cluster.node(request.node);
+  if (node == nullptr) {
+    return head_.service.refuse(
+        envelope, Error{Code::not_found, "there is no such node; see dfsctl node list"});
+  }
+  if (scope_.size() >= kFetchesMax) {
+    return head_.service.refuse(envelope, Error{Code::busy, "too many requests wait for logs"});
+  }
+  scope_.spawn(fetch_log(origin_of(envelope), *node));
+}
+
+Task<void> ServerRequests::fetch_log(Envelope origin, NodeView node) {
+  CallOptions options;
+  options.deadline = std::chrono::seconds(5);
+  Result<Answer<ExamineMachine>> answer = DFS_AWAIT(head_.calls.call(
+      node.endpoint, "storage/" + std::to_string(node.node), ExamineMachine{{}, true}, options));
+  if (!answer) co_return head_.service.refuse(origin, answer.error());
+  head_.service.answer_with(origin, Result<MachineFacts>(std::move(answer->message)));
+}
+
 Task<void> ServerRequests::examine_cluster() {
   const Examination all =
       DFS_AWAIT(examine_machines(head_.bus, head_.calls, head_.settings.examiner,

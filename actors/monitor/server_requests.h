@@ -26,6 +26,7 @@ class ServerRequests {
   void on(const Envelope& envelope, const ChangeKeys& request);
   void on(const Envelope& envelope, const ExamineMachine& request);
   void on(const Envelope& envelope, const ExamineCluster& request);
+  void on(const Envelope& envelope, const GetMachineLog& request);
   Result<ClusterCard> describe_cluster(Rows& rows, const DescribeCluster& request,
                                        const Requester& who) const;
 
@@ -36,6 +37,7 @@ class ServerRequests {
   KeyOrder key_order_for(const GetServerDuty& asked, const ServerDuty& duty);
   Result<KeyChange> advance_keys(const ChangeKeys& request);
   Task<void> examine_cluster();
+  Task<void> fetch_log(Envelope origin, NodeView node);
 
   const Leadership& head_;
   std::optional<Reign>& reign_;

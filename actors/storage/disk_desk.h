@@ -21,6 +21,7 @@ class DiskDesk {
         is_in_server_(is_in_server) {}
 
   void on(const Envelope& envelope, const ControlDisk& request);
+  NodeDisk view_of(size_t number);
   void stop() { scope_.clear(); }
 
  private:
@@ -33,7 +34,6 @@ class DiskDesk {
 
   std::string name_of(size_t number) const;
   Result<size_t> number_of(std::string path) const;
-  NodeDisk view_of(size_t number);
   Result<void> check_works(size_t number);
   Result<void> check_drain(size_t number);
   Result<void> check_class_elsewhere(const std::string& disk_class) const;

@@ -1,6 +1,7 @@
 #include "actors/storage/disk_watch.h"
 
 #include <algorithm>
+#include <cstring>
 
 namespace dfs::storage {
 
@@ -12,11 +13,29 @@ constexpr uint32_t kSignsOfSpeed = 3;  // a slow disk has lucky moments
 constexpr uint32_t kHangsAfterTicks = 15;
 constexpr uint32_t kGivenUpAfterTicks = 30;  // more; the node is back before `repair-after`
 constexpr uint32_t kQuickProbes = 2;         // a disk that works only now and then stays away
+constexpr uint32_t kFailedTrialsTold = 2;
 
 // An error is an answer too. The writes of blocks decide whether the disk has failed.
 void write_probe(Disk& disk, const std::string& directory) {
   const auto file = disk.open(directory + "/probe", {.create = true});
   if (file && (*file)->write_at(0, "\n", 1)) (void)(*file)->sync();
+}
+
+// Direct I/O makes the disk answer, and not the page cache.
+Result<void> try_directory(Disk& disk, const std::string& directory, uint64_t pattern) {
+  const std::string path = directory + "/probe";
+  AlignedBuffer written(kDiskAlignment);
+  AlignedBuffer read(kDiskAlignment);
+  for (size_t at = 0; at < written.size(); at += sizeof pattern)
+    std::memcpy(written.data() + at, &pattern, sizeof pattern);
+  DFS_VALUE(auto file, disk.open(path, {.create = true, .direct = true}));
+  DFS_CHECK(file->write_at(0, written.data(), written.size()));
+  DFS_CHECK(file->sync());
+  DFS_VALUE(const size_t size, file->read_at(0, read.data(), read.size()));
+  if (size != written.size() || std::memcmp(read.data(), written.data(), size) != 0)
+    return {Code::corrupt, path + " has other bytes than the node has written"};
+  file.reset();
+  return disk.remove(path);
 }
 
 }  // namespace
@@ -36,6 +55,13 @@ bool DiskWatch::any_is_slow() const {
   return std::ranges::any_of(watched_, [](const Watched& each) { return each.slowness > 0; });
 }
 
+std::string DiskWatch::failed_trial() const {
+  for (const Watched& each : watched_) {
+    if (each.failed_trials >= kFailedTrialsTold) return each.failure;
+  }
+  return {};
+}
+
 bool DiskWatch::another_works() const {
   for (size_t number = 0; number < watched_.size(); ++number) {
     const Watched& other = watched_[number];
@@ -49,15 +75,16 @@ void DiskWatch::look_at(size_t number) {
   Watched& its = watched_[number];
   BlockStore* const store = store_.store(number);
   if (store == nullptr) {
-    its.hanging = its.slowness = 0;
+    its.hanging = its.slowness = its.failed_trials = 0;
     return;
   }
   // A sync begins only when the one before has ended.
   const uint64_t syncs = store->stats().syncs;
   judge_speed(number, syncs - std::exchange(its.syncs, syncs));
   its.quiet = its.has_synced && its.hanging == 0 ? 0 : its.quiet + 1;
-  if (!its.probes && (its.hanging + its.slowness > 0 || its.unproven >= kProbeAfterTicks))
-    probe(number);
+  ++its.untried;
+  const bool is_in_doubt = its.hanging + its.slowness > 0 || its.unproven >= kProbeAfterTicks;
+  if (!its.probes && (is_in_doubt || is_trial_due(its))) probe(number);
   const bool is_stuck = its.quiet >= kHangsAfterTicks;
   if (its.hanging == 0 && !is_stuck) return;
   if (++its.hanging == 1) {
@@ -84,14 +111,42 @@ void DiskWatch::judge_speed(size_t number, uint64_t new_syncs) {
   }
 }
 
+// A trial takes longer than a plain probe, so a slow disk gets none.
+bool DiskWatch::is_trial_due(const Watched& its) const {
+  if (trial_period_ == Duration::zero() || its.hanging + its.slowness > 0) return false;
+  return std::chrono::seconds(its.untried) >= trial_period_ ||
+         (its.failed_trials > 0 && its.untried >= kProbeAfterTicks);
+}
+
+// The heartbeat tells of a full disk anyway.
+void DiskWatch::tried(size_t number, const Result<void>& outcome) {
+  Watched& its = watched_[number];
+  if (outcome || outcome.code() == Code::no_space) {
+    its.failed_trials = 0;
+    return;
+  }
+  its.failure = outcome.error().text;
+  if (++its.failed_trials != kFailedTrialsTold) return;
+  bus_.log(Level::error, "a disk fails its probe",
+           {{"directory", store_.path(number)}, {"why", its.failure}});
+}
+
 // If the pool's queue is full, the next tick tries again, and the time counts.
 void DiskWatch::probe(size_t number) {
-  const Result<void> queued =
-      bus_.run([&disk = disk_, directory = store_.path(number)] { write_probe(disk, directory); },
-               [this, number, alive = std::weak_ptr<bool>(alive_)] {
-                 if (!alive.expired()) probed(number);
-               });
+  const auto trial = is_trial_due(watched_[number]) ? std::make_shared<Result<void>>() : nullptr;
+  const uint64_t pattern = trial ? bus_.random() : 0;
+  const Result<void> queued = bus_.run(
+      [&disk = disk_, directory = store_.path(number), trial, pattern] {
+        if (!trial) return write_probe(disk, directory);
+        *trial = try_directory(disk, directory, pattern);
+      },
+      [this, number, trial, alive = std::weak_ptr<bool>(alive_)] {
+        if (alive.expired()) return;
+        if (trial) tried(number, *trial);
+        probed(number);
+      });
   if (!queued) return;
+  if (trial) watched_[number].untried = 0;
   watched_[number].probes = true;
   watched_[number].quiet = watched_[number].unproven = 0;
 }

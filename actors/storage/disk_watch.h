@@ -11,8 +11,13 @@ namespace dfs::storage {
 
 class DiskWatch {
  public:
-  DiskWatch(Bus& bus, Disk& disk, Volumes& store)
-      : bus_(bus), disk_(disk), store_(store), watched_(store.size()) {}
+  // Once in `trial_period`, a probe is a trial: it also reads its bytes back, and removes them.
+  DiskWatch(Bus& bus, Disk& disk, Volumes& store, Duration trial_period = {})
+      : bus_(bus),
+        disk_(disk),
+        store_(store),
+        trial_period_(trial_period),
+        watched_(store.size()) {}
   ~DiskWatch() { stop(); }
   DiskWatch(const DiskWatch&) = delete;
   DiskWatch& operator=(const DiskWatch&) = delete;
@@ -22,6 +27,10 @@ class DiskWatch {
   // Whether a directory hangs that the node still counts on.
   bool any_hangs() const;
   bool any_is_slow() const;
+  bool hangs(size_t number) const { return watched_[number].hanging > 0; }
+  bool is_slow(size_t number) const { return watched_[number].slowness > 0; }
+  // Why a directory in use has failed two trials in a row; empty: none has.
+  std::string failed_trial() const;
 
  private:
   // Times count ticks of a second. So a pause of the whole process blames no disk.
@@ -34,16 +43,22 @@ class DiskWatch {
     bool has_synced = false;    // before the last tick
     uint32_t slowness = 0;      // signs of speed that it must still give; 0: it is not slow
     bool probes = false;
+    uint32_t untried = 0;        // since its last trial began
+    uint32_t failed_trials = 0;  // in a row
+    std::string failure = {};    // of the last of them
   };
   void look_at(size_t number);
   void judge_speed(size_t number, uint64_t new_syncs);
   void probe(size_t number);
   void probed(size_t number);
+  bool is_trial_due(const Watched& its) const;
+  void tried(size_t number, const Result<void>& outcome);
   bool another_works() const;
 
   Bus& bus_;
   Disk& disk_;
   Volumes& store_;
+  const Duration trial_period_;
   std::vector<Watched> watched_;
   Bus::TimerId timer_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // outcomes that come too late

@@ -16,6 +16,7 @@ struct DutyListener {
   std::function<GetServerDuty()> request = {};  // empty: the node is not part of a server
   // `keys` is empty unless the duty says `be_head`.
   std::function<void(Result<ServerDuty> duty, HeadKeys keys)> heard = {};
+  std::function<std::string()> closed_door = {};  // why one does not open; empty: all are open
 };
 
 // Asks every second, and never ends.

@@ -156,7 +156,7 @@ struct Storage::State {
             [this] { return pacer.busy(); }),
         drain(b, store, membership, archive, pacer),
         disks(b, disk, store, membership, drain, s.server.request != nullptr),
-        disk_watch(b, disk, store) {
+        disk_watch(b, disk, store, s.disk_trial_period) {
     calls.set_pass([this] { return membership.pass(); });
     store.place_by([this](GroupId group) { return membership.class_of(group); });
     // Old writes end first: who asks from here on is told that this node knows the map.
@@ -273,6 +273,28 @@ struct Storage::State {
     if (disk_watch.any_hangs()) heartbeat.jobs.push_back({kHangingDiskJob, "waiting"});
     if (disk_watch.any_is_slow()) heartbeat.jobs.push_back({kSlowDiskJob, "waiting"});
     heartbeat.unreached = probe.unreached();
+    heartbeat.version = settings.version;
+    heartbeat.uptime_ms =
+        static_cast<uint64_t>((bus.now() - started) / std::chrono::milliseconds(1));
+    for (size_t number = 0; is_open && number < store.size(); ++number) {
+      if (!store.is_removed(number)) heartbeat.disks.push_back(disk_of(number));
+    }
+    if (settings.server.closed_door) heartbeat.closed_door = settings.server.closed_door();
+    heartbeat.probe_failure = disk_watch.failed_trial();
+  }
+
+  MachineDisk disk_of(size_t number) {
+    const NodeDisk view = disks.view_of(number);
+    const char* state = view.state == DiskState::in_use ? "ok" : "draining";
+    if (disk_watch.is_slow(number)) state = "slow";
+    if (disk_watch.hangs(number)) state = "hanging";
+    if (view.state == DiskState::failed) state = "failed";
+    return {membership.identity().node,
+            view.path.substr(0, kNameBytesMax),
+            state,
+            view.disk_class,
+            view.total_bytes,
+            view.used_bytes};
   }
 
   void publish(std::string topic, std::map<std::string, std::string> fields) {
@@ -431,6 +453,7 @@ struct Storage::State {
   storage::DiskWatch disk_watch;
   NodeProbe probe{bus, calls,
                   [this] { return neighbours_of(membership.map(), membership.identity().node); }};
+  const Instant started = bus.now();
   bool is_open = false;
   bool is_stopping = false;
   Bus::TimerId stop_timer = 0;

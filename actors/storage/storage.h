@@ -55,7 +55,9 @@ struct StorageSettings {
   RandomBytes random_bytes = secure_random;  // of which this node's key of grants is made
   storage::DutyListener server = {};
   Examiner examiner = {};
-  bool probes = false;  // it tries whether two other nodes answer, and tells the heads
+  bool probes = false;              // it tries whether two other nodes answer, and tells the heads
+  Duration disk_trial_period = {};  // see DiskWatch; 0: never
+  std::string version = {};         // of the program
 };
 
 class Storage : public Actor {

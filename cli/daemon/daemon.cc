@@ -329,6 +329,7 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
   }
   settings.refused = std::move(refused);
   if (options.security) settings.key = options.security->own.public_key;
+  settings.version = version_number();
   settings.examiner = examiner_of(options.directories);
   ActorSettings actor;
   actor.address = "storage";

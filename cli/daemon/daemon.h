@@ -49,6 +49,7 @@ struct ServerOptions {
   FromVaultOptions from_vault;
   std::string former_key;
   bool replaces = false;  // see GetServerDuty
+  Duration probe_period = std::chrono::minutes(1);
 };
 
 struct HealthHookOptions {

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "broker/recent_log.h"
 #include "cli/daemon/mounts.h"
 #include "cli/local/broker_doors.h"
 #include "cli/parsing/exit_codes.h"
@@ -43,6 +44,7 @@ std::string why_unsynced(const std::string& directory) {
 
 Examiner examiner_of(std::vector<std::string> data_directories) {
   return [directories = std::move(data_directories)](const ExamineMachine& request) {
+    if (request.only_log) return MachineFacts{version_number(), {}, {}, 0, 0, recent_log().lines()};
     MachineFacts facts{version_number(), closed_doors(request.endpoints, kExaminerKnocks), {}};
     for (const std::string& directory : directories) {
       if (std::string why = why_unsynced(directory); !why.empty()) facts.unsynced.push_back(why);

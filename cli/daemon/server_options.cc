@@ -47,6 +47,7 @@ DaemonOptions head_options(const DaemonOptions& server, const std::string& home)
                            .admit = server.security_options.admit};
   head.monitor.replicas = 1;
   head.monitor.grows = true;
+  head.monitor.probe_log_after = 5 * server.server.probe_period;
   head.may_have_former_locks = false;
   head.join = known_brokers(server.brokers, {}, announced(server, server.listen));
   // A head that restores must hear that others of its cluster still run.
@@ -58,6 +59,7 @@ DaemonOptions node_options(const DaemonOptions& server) {
   DaemonOptions node = server;
   node.listen = endpoint_after(server.listen, kServerPorts - 1);
   node.advertise = announced(server, node.listen);
+  node.storage.disk_trial_period = server.server.probe_period;
   node.storage.ticket_trust = server.monitor.ticket_trust;
   for (std::string& directory : node.directories) directory += server::kNodeFolder;
   return node;

@@ -123,7 +123,7 @@ storage::DutyListener ServerProcess::duty_listener() {
     actor_->post(
         [duty, keys](Actor& actor) { static_cast<server::Server&>(actor).hear(duty, keys); });
   };
-  return {request, heard};
+  return {request, heard, std::bind_front(&Settledness::closed_door, &settledness_)};
 }
 
 ServerProcess::Done ServerProcess::start_node(ClusterCard card, std::string token) {
@@ -149,6 +149,7 @@ Result<void> ServerProcess::start_doors(const ClusterCard& card, const Blob& gat
   DFS_VALUE(GatewaySettings settings, gateway_settings(options));
   settings.unsettled = std::bind_front(&Settledness::lack, &settledness_);
   settings.needs_ports = false;
+  settings.probe_period = options.server.probe_period;
   DFS_VALUE(gateway_, start_gateway(process_, options, settings));
   return {};
 }
@@ -156,8 +157,8 @@ Result<void> ServerProcess::start_doors(const ClusterCard& card, const Blob& gat
 ServerProcess::Done ServerProcess::open_doors(ClusterCard card, Blob gateway_key) {
   return on_main_thread([this, card, gateway_key]() -> Result<void> {
     if (!gateway_)
-      DFS_CHECK(process_.start_all_or_none([&] { return start_doors(card, gateway_key); }));
-    doors_ = gateway_->open_ports();
+      doors_.outcome = process_.start_all_or_none([&] { return start_doors(card, gateway_key); });
+    if (gateway_) doors_ = gateway_->open_ports();
     settledness_.see_doors(doors_.outcome);
     return doors_.outcome;
   });

@@ -20,19 +20,23 @@ class Settledness {
   }
   void see_doors(const Result<void>& opened) {
     const std::lock_guard lock(guard_);
-    has_closed_door_ = !opened;
+    closed_door_ = opened ? "" : opened.error().text;
+  }
+  std::string closed_door() const {
+    const std::lock_guard lock(guard_);
+    return closed_door_;
   }
   // Empty: the server has settled.
   std::string lack() const {
     const std::lock_guard lock(guard_);
-    if (has_closed_door_) return "one of its doors is closed; its log says why";
+    if (!closed_door_.empty()) return "one of its doors is closed; its log says why";
     return steady_now() < until_ ? lack_ : "its node has not heard from the leading head";
   }
 
  private:
   mutable std::mutex guard_;
   std::string lack_;
-  bool has_closed_door_ = false;
+  std::string closed_door_;  // why it does not open
   Instant until_ = Instant::min();
 };
 

@@ -11,6 +11,7 @@
 #include "broker/watching.h"
 #include "broker/whole_file.h"
 #include "cli/daemon/stored_options.h"
+#include "cli/parsing/exit_codes.h"
 
 namespace dfs::cli {
 
@@ -117,6 +118,7 @@ Result<GatewaySettings> gateway_settings(const DaemonOptions& options) {
   }
   DFS_VALUE(settings.webhooks, open_webhooks(options.webhooks));
   settings.name = (options.storage.host + "/" + options.listen).substr(0, kNameBytesMax);
+  settings.version = version_number();
   settings.own = own_settings(Role::gateway, options);
   DaemonOptions own = options;
   own.s3 = settings.s3;

@@ -259,6 +259,12 @@ void TextTable::add(std::vector<std::string> cells) {
   rows_.push_back(std::move(cells));
 }
 
+void TextTable::add_column(Column column, const std::vector<std::string>& cells) {
+  DFS_ASSERT(cells.size() == rows_.size());
+  columns_.push_back(std::move(column));
+  for (size_t i = 0; i < cells.size(); ++i) rows_[i].push_back(cells[i]);
+}
+
 std::string TextTable::str() const {
   std::vector<size_t> widths;
   for (size_t i = 0; i < columns_.size(); ++i) {

@@ -67,7 +67,8 @@ class TextTable {
     Align align = Align::left;
   };
   explicit TextTable(std::vector<Column> columns) : columns_(std::move(columns)) {}
-  void add(std::vector<std::string> cells);  // one per column
+  void add(std::vector<std::string> cells);                               // one per column
+  void add_column(Column column, const std::vector<std::string>& cells);  // one per row
   std::string str() const;
 
  private:

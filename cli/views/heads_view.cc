@@ -1,5 +1,7 @@
 #include "cli/views/heads_view.h"
 
+#include "cli/views/machines_view.h"
+
 namespace dfs::cli {
 
 namespace {
@@ -81,7 +83,9 @@ std::string heads_table(const HeadsView& view) {
                    {"HEARD", Align::right},
                    {"BROKER"},
                    {"ENDPOINT"}});
+  std::vector<const MachineStatus*> machines;
   for (const HeadStatus& listed : view.list.heads) {
+    machines.push_back(machine_with_head(view.machines, listed.head));
     HeadStatus head = listed;
     const HeadList* answer = answer_of(view, listed.head);
     const HeadStatus* own = answer != nullptr ? own_status(*answer) : nullptr;
@@ -97,6 +101,7 @@ std::string heads_table(const HeadsView& view) {
                known(head.applied), measured ? std::to_string(head.lag) : "-",
                heard_text(view, head), head.broker, head.endpoint});
   }
+  add_machine_columns(table, machines);
   return table.str();
 }
 

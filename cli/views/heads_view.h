@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cli/terminal/output.h"
+#include "messages/findings.h"
 #include "messages/heads.h"
 
 namespace dfs::cli {
@@ -15,6 +16,7 @@ struct HeadsView {
   HeadList list;
   std::vector<HeadList> answers;
   bool asked = false;
+  std::vector<MachineStatus> machines = {};
 };
 
 // "follower", "learner, fetches a snapshot", "follower, is leaving".

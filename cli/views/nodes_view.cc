@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/views/machines_view.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs::cli {
@@ -47,7 +48,9 @@ std::string node_table(const ClusterStatus& status) {
                    {"QUEUE", Align::right},
                    {"HEARD", Align::right},
                    {"CLASS"}});
+  std::vector<const MachineStatus*> machines;
   for (const NodeStatus& node : status.nodes) {
+    machines.push_back(machine_with_node(status.machines, node.view.node));
     const Heartbeat& beat = node.heartbeat;
     const uint64_t total = beat.total_bytes != 0 ? beat.total_bytes : node.view.total_bytes;
     const bool heard = beat.sequence != 0 || beat.boot != 0;
@@ -61,6 +64,7 @@ std::string node_table(const ClusterStatus& status) {
                human_duration(std::chrono::milliseconds(node.silent_ms)) + " ago",
                node.view.classes.empty() ? "-" : printable(class_names(node.view.classes))});
   }
+  add_machine_columns(table, machines);
   return table.str();
 }
 

@@ -5,6 +5,7 @@
 
 #include "cli/terminal/output.h"
 #include "cli/views/heads_view.h"
+#include "cli/views/machines_view.h"
 #include "cli/views/nodes_view.h"
 
 namespace dfs::cli {
@@ -89,8 +90,10 @@ std::string busy_nodes(const Look& now, const ClusterRates& rates, TopOrder orde
   std::vector<size_t> shown = places(now, rates, order);
   const size_t more = shown.size() - std::min(shown.size(), nodes_max);
   shown.resize(shown.size() - more);
+  std::vector<const MachineStatus*> machines;
   for (const size_t i : shown) {
     const NodeStatus& node = now.status.nodes[i];
+    machines.push_back(machine_with_node(now.status.machines, node.view.node));
     const Heartbeat& beat = node.heartbeat;
     table.add({std::to_string(node.view.node), state_text(node), printable(node.view.host),
                human_bytes(beat.used_bytes), human_bytes(beat.total_bytes),
@@ -98,6 +101,7 @@ std::string busy_nodes(const Look& now, const ClusterRates& rates, TopOrder orde
                rate_text(rates.nodes[i].read), std::to_string(beat.jobs_queued),
                std::to_string(beat.blocks), std::to_string(beat.blocks_bad)});
   }
+  add_machine_columns(table, machines);
   return table.str() + (more == 0 ? "" : "and " + counted(more, "more node") + "\n");
 }
 
@@ -158,7 +162,7 @@ std::vector<std::string> top_lines(const Look& now, const ClusterRates& rates, T
   lines.emplace_back();
   append_lines(lines, busy_nodes(now, rates, order, nodes_max));
   lines.emplace_back();
-  append_lines(lines, heads_table({status.heads, {}, false}));
+  append_lines(lines, heads_table({status.heads, {}, false, status.machines}));
   if (now.tasks.empty()) return lines;
   lines.emplace_back();
   append_lines(lines, task_table(now.tasks));

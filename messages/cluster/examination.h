@@ -2,12 +2,14 @@
 //
 //   administrator → monitor:          ExamineCluster → Examination
 //   monitor → monitor/N, storage/N:   ExamineMachine → MachineFacts
+//   administrator → any head:         GetMachineLog → MachineFacts
 #pragma once
 
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "messages/ids.h"
 #include "messages/message.h"
 
 namespace dfs {
@@ -21,11 +23,13 @@ struct MachineFacts {
   std::vector<std::string> unsynced;  // "DIRECTORY is on tmpfs": where a sync keeps nothing
   int64_t asked_ms = 0;               // its clock when the request came
   int64_t answered_ms = 0;            // and when it answered
-  DFS_MESSAGE(MachineFacts, version, closed, unsynced, asked_ms, answered_ms)
+  std::vector<std::string> log = {};  // recent lines, without secrets and names
+  DFS_MESSAGE(MachineFacts, version, closed, unsynced, asked_ms, answered_ms, log)
 };
 // Makes a daemon try to connect to these ports, and look at its own disks.
 struct ExamineMachine {
   std::vector<std::string> endpoints;  // tcp://HOST:PORT
+  bool only_log = false;               // it tells its version and its log, and looks at nothing
   using Reply = MachineFacts;
   const char* invalid() const {
     for (const std::string& endpoint : endpoints) {
@@ -33,7 +37,14 @@ struct ExamineMachine {
     }
     return endpoints.size() > kExaminedPortsMax ? "there are more than 512 endpoints" : nullptr;
   }
-  DFS_MESSAGE(ExamineMachine, endpoints)
+  DFS_MESSAGE(ExamineMachine, endpoints, only_log)
+};
+// Gets the recent log of a head, or through it that of a node. It needs no leader. Errors:
+// `not_found`, `busy`, and those of a node that does not answer.
+struct GetMachineLog {
+  NodeId node = 0;  // 0: the head that is asked
+  using Reply = MachineFacts;
+  DFS_NUMBERED_MESSAGE(GetMachineLog, 565, node)
 };
 // Finds the facts, but not the times. It blocks, so an actor calls it on its pool.
 using Examiner = std::function<MachineFacts(const ExamineMachine&)>;

@@ -16,6 +16,19 @@ namespace dfs {
 
 inline constexpr size_t kGatewaySettingsMax = 16;
 
+// What a gateway knows about itself.
+struct GatewayCondition {
+  std::string version = {};
+  uint64_t uptime_ms = 0;
+  int64_t certificate_ends_ms = 0;       // 0: it has none
+  std::string certificate_trouble = {};  // why it cannot load the files now
+  std::string overload = {};             // why new connections wait
+  bool lacks_memory = false;             // an upload has waited for it in vain
+  std::string probe_failure = {};        // why it gets no answer from one of its own ports
+  DFS_FIELDS(version, uptime_ms, certificate_ends_ms, certificate_trouble, overload, lacks_memory,
+             probe_failure)
+};
+
 // What a gateway needs from the heads to serve.
 struct GatewayOrders {
   std::string refusal;          // why its key is no good, and what to do; empty: it is good
@@ -35,6 +48,7 @@ struct ReportGateway {
   bool serves_s3 = false;
   bool leaves = false;  // it stops on purpose
   DaemonSettings settings = {};
+  GatewayCondition condition = {};
   using Reply = GatewayOrders;
   const char* invalid() const {
     const auto is_control = [](unsigned char c) { return c < ' ' || c == 127; };
@@ -44,7 +58,11 @@ struct ReportGateway {
     if (key.bytes.size() > kTicketBytesMax || pass.bytes.size() > kNameBytesMax) {
       return "key or pass is long";
     }
-    if (settings.trouble.size() > kTroubleBytesMax) return "trouble is long";
+    if (std::max({settings.trouble.size(), condition.certificate_trouble.size(),
+                  condition.overload.size(), condition.probe_failure.size()}) > kTroubleBytesMax) {
+      return "trouble is long";
+    }
+    if (condition.version.size() > kNameBytesMax) return "version is long";
     if (settings.own.size() > kGatewaySettingsMax) return "there are more than 16 settings";
     for (const OwnSetting& own : settings.own) {
       if (std::max({own.name.size(), own.value.size(), own.source.size(), own.digest.size()}) >
@@ -54,7 +72,7 @@ struct ReportGateway {
     }
     return nullptr;
   }
-  DFS_MESSAGE(ReportGateway, name, key, pass, boot, serves_s3, leaves, settings)
+  DFS_MESSAGE(ReportGateway, name, key, pass, boot, serves_s3, leaves, settings, condition)
 };
 
 // What a head knows about the loss of the majority.

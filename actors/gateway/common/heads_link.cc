@@ -26,6 +26,7 @@ void HeadsLink::start(ReportGateway self, Apply apply) {
 }
 
 Task<Result<GatewayOrders>> HeadsLink::report(ReportGateway self, Duration deadline) {
+  if (condition) self.condition = condition();
   Result<GatewayOrders> orders = DFS_AWAIT(ask_within(client_, self, deadline));
   // A leader of an earlier version has answered. The settings stay as they are.
   if (orders.code() == Code::unsupported) orders = GatewayOrders{"", "", {}, self.settings.version};

@@ -30,7 +30,8 @@ class HeadsLink {
   // The same, and this server lacks nothing. So another one may stop.
   Task<Result<void>> check_settled();
 
-  std::function<std::string()> unsettled;  // see GatewaySettings; empty: it is no server
+  std::function<std::string()> unsettled;       // see GatewaySettings; empty: it is no server
+  std::function<GatewayCondition()> condition;  // for each report
 
  private:
   Task<Result<GatewayOrders>> report(ReportGateway self, Duration deadline);

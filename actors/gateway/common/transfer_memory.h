@@ -54,8 +54,12 @@ class TransferMemory {
       DFS_AWAIT(changed_.wait());
       if (std::exchange(seen, ended_) != ended_) end = bus.now() + kPatience;
     }
+    if (free_ < least && free_ < bytes_) starved_until_ = bus.now() + 2 * kPatience;
     co_return std::make_shared<Share>(*this, std::clamp(free_ / 4, least, most));
   }
+
+  // A transfer has waited in vain a moment ago.
+  bool is_starved(Instant now) const { return now < starved_until_; }
 
   static constexpr Duration kPatience = std::chrono::seconds(15);
 
@@ -63,6 +67,7 @@ class TransferMemory {
   int64_t bytes_;
   int64_t free_;        // below 0 when somebody waited for too long
   uint64_t ended_ = 0;  // shares that were given back
+  Instant starved_until_ = Instant::min();
   Signal changed_;
 };
 

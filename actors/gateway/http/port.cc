@@ -117,15 +117,30 @@ void HttpPort::pause() {
   timer_ = bus_.after(kFullPause, [this] { watch(); });
 }
 
+void HttpPort::note_wait(std::string why) {
+  if (bus_.now() - std::exchange(last_wait_, bus_.now()) > kOverloadAfter) waited_ = {};
+  waited_ += kFullPause;
+  why_waiting_ = std::move(why);
+}
+
+std::string HttpPort::overload() const {
+  if (waited_ < kOverloadAfter || bus_.now() - last_wait_ > kOverloadAfter) return {};
+  return "port " + std::to_string(number_) + " " + why_waiting_;
+}
+
 void HttpPort::accept_waiting() {
   for (int i = 0; i < kAcceptsMax; ++i) {
     if (std::accumulate(open_->begin(), open_->end(), uint64_t{0}) >= connections_max_) {
+      // Only in the first round is it sure that somebody waits.
+      if (i == 0) note_wait("has all that the setting connections-max allows");
       return pause();
     }
     if (accept_one()) continue;
     // The process may be out of descriptors. The socket stays readable then.
-    if (errno != EAGAIN && errno != ECONNABORTED && errno != EINTR) pause();
-    return;
+    const int error = errno;
+    if (error == EAGAIN || error == ECONNABORTED || error == EINTR) return;
+    note_wait(std::string("cannot accept them: ") + std::strerror(error));
+    return pause();
   }
 }
 

@@ -17,6 +17,8 @@ class HttpPort {
  public:
   // While the port is full, new connections wait in the kernel. It looks again after this time.
   static constexpr Duration kFullPause = std::chrono::milliseconds(10);
+  // Connections must wait for so long to make an overload. It ends after so long without a wait.
+  static constexpr Duration kOverloadAfter = std::chrono::seconds(5);
 
   // `actor` is the one with the fewest open connections; of several, the first.
   using HandOver = std::function<void(size_t actor, std::shared_ptr<HttpConnection>)>;
@@ -36,6 +38,7 @@ class HttpPort {
 
   uint16_t number() const { return number_; }
   const std::string& address() const { return address_; }  // HOST:PORT, with the real port
+  std::string overload() const;  // why new connections wait; empty: they do not
 
  private:
   using Counts = std::vector<std::atomic<uint32_t>>;
@@ -45,6 +48,7 @@ class HttpPort {
   void accept_waiting();
   bool accept_one();
   void pause();
+  void note_wait(std::string why);
 
   Bus& bus_;
   Watching& watching_;
@@ -56,6 +60,9 @@ class HttpPort {
   uint16_t number_ = 0;
   std::string address_;
   Bus::TimerId timer_ = 0;
+  Instant last_wait_;
+  Duration waited_ = {};  // the sum of the pauses of this overload
+  std::string why_waiting_;
 };
 
 }  // namespace dfs::gateway

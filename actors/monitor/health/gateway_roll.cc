@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/monitor/health/own_reports.h"
 #include "messages/crypto/hashes.h"
 
 namespace dfs {
@@ -83,6 +84,8 @@ void GatewayRoll::note(const std::string& name, Known heard, const ReportGateway
     return;
   }
   heard.has_left = report.leaves;
+  heard.host = report.name.substr(0, report.name.rfind('/'));
+  heard.condition = report.condition;
   heard.settings = report.settings;
   heard.settings.daemon = name;
   world_.live.blind(heard.settings.own);
@@ -108,34 +111,62 @@ void GatewayRoll::tick(Duration step) {
   });
 }
 
-std::vector<std::string> GatewayRoll::add_to(ClusterStatus& status) const {
-  std::vector<std::string> reasons;
+// Each text goes on after the name of the gateway.
+SymptomList GatewayRoll::troubles_of(const Known& gateway) const {
+  if (gateway.silent >= head_.settings.patience()) {
+    const auto silent_ms = static_cast<uint64_t>(gateway.silent / std::chrono::milliseconds(1));
+    return {{.ailment = Ailment::gateway_silent,
+             .text = "is silent for " + std::to_string(silent_ms / 1000) +
+                     " s: start it, or let it reach the heads",
+             .age_ms = silent_ms}};
+  }
+  if (gateway.refusal.empty()) return symptoms_in(gateway.condition, head_.replica.time_ms());
+  // A server may go on as a head without its node, for ever.
+  const bool is_accepted =
+      is_of_removed_server(gateway) && gateway.refused >= head_.settings.forget_gateway_after;
+  return {{Ailment::gateway_refuses, "cannot serve S3: " + gateway.refusal,
+           is_accepted ? ToldAs::warning : ToldAs::reason}};
+}
+
+// The status names the node of a server that is down, or that cannot start its gateway.
+bool GatewayRoll::is_explained_by_node(const Known& gateway) const {
+  if (gateway.node == 0 || gateway.silent < head_.settings.patience()) return false;
+  const Heartbeat* const beat = head_.members.last(gateway.node);
+  return !head_.cluster.is_up(gateway.node) || (beat != nullptr && !beat->closed_door.empty());
+}
+
+SymptomList GatewayRoll::add_to(ClusterStatus& status) const {
+  SymptomList found;
   for (const auto& [name, gateway] : gateways_) {
     if (gateway.has_left) continue;
-    const bool is_silent = gateway.silent >= head_.settings.patience();
-    const auto silent_ms = gateway.silent / std::chrono::milliseconds(1);
-    GatewayStatus told{name, gateway.source, static_cast<uint64_t>(silent_ms)};
-    if (is_silent) {
-      told.trouble = "is silent for " + std::to_string(silent_ms / 1000) +
-                     " s: start it, or let it reach the heads";
-    } else if (!gateway.refusal.empty()) {
-      told.trouble = "cannot serve S3: " + gateway.refusal;
+    GatewayStatus told{
+        .name = name,
+        .source = gateway.source,
+        .silent_ms = static_cast<uint64_t>(gateway.silent / std::chrono::milliseconds(1)),
+        .node = gateway.node,
+        .host = gateway.host,
+        .version = gateway.condition.version,
+        .uptime_ms = gateway.condition.uptime_ms};
+    const std::string who = "the " + name + (gateway.source.empty() ? "" : " at " + gateway.source);
+    for (Symptom& symptom : troubles_of(gateway)) {
+      const bool stops_it = symptom.told_as == ToldAs::reason || !gateway.refusal.empty();
+      if (stops_it && told.trouble.empty()) told.trouble = symptom.text;
+      symptom.text.insert(0, who + " ");
+      symptom.gateway = name;
+      if (!is_explained_by_node(gateway)) found.push_back(std::move(symptom));
     }
-    status.gateways.push_back(told);
-    // The status names the node of a server that is down.
-    const bool is_down = is_silent && gateway.node != 0 && !head_.cluster.is_up(gateway.node);
-    if (told.trouble.empty() || is_down) continue;
-    // A server may go on as a head without its node, for ever.
-    const bool is_accepted =
-        is_of_removed_server(gateway) && gateway.refused >= head_.settings.forget_gateway_after;
-    const std::string place = gateway.source.empty() ? "" : " at " + gateway.source;
-    (is_accepted ? status.warnings : reasons).push_back("the " + name + place + " " + told.trouble);
+    status.gateways.push_back(std::move(told));
   }
   for (const auto& [source, silent] : strangers_) {
-    status.warnings.push_back("a gateway at " + source +
-                              " has no valid s3-ticket, so it cannot serve S3; see its log");
+    found.push_back(
+        {Ailment::gateway_unknown,
+         "a gateway at " + source + " has no valid s3-ticket, so it cannot serve S3; see its log",
+         ToldAs::warning});
   }
-  return reasons;
+  for (const NodeStatus& node : status.nodes) {
+    for (Symptom& symptom : symptoms_in(node)) found.push_back(std::move(symptom));
+  }
+  return found;
 }
 
 std::vector<DaemonSettings> GatewayRoll::settings() const {

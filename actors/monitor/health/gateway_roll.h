@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/monitor/health/symptom.h"
 #include "actors/monitor/settings/live_settings.h"
 #include "messages/cluster/health.h"
 
@@ -26,8 +27,8 @@ class GatewayRoll {
 
   void on(const Envelope& envelope, const ReportGateway& request);
   void tick(Duration step);
-  // Adds the gateways and the warnings. Returns the reasons against a good health.
-  std::vector<std::string> add_to(ClusterStatus& status) const;
+  // Adds the gateways to a status that has its nodes. Returns what is wrong with the doors.
+  SymptomList add_to(ClusterStatus& status) const;
   std::vector<DaemonSettings> settings() const;
 
  private:
@@ -40,10 +41,14 @@ class GatewayRoll {
     Duration refused = {};
     bool has_left = false;  // it stays for a while, so that a late report brings nothing back
     DaemonSettings settings = {};
+    std::string host = {};
+    GatewayCondition condition = {};
   };
 
   GatewayOrders orders_for(const ReportGateway& report, const std::string& source);
   void note(const std::string& name, Known heard, const ReportGateway& report);
+  SymptomList troubles_of(const Known& gateway) const;
+  bool is_explained_by_node(const Known& gateway) const;
   std::string standstill() const;
   bool is_of_removed_server(const Known& gateway) const;
 

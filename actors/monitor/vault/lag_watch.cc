@@ -1,5 +1,6 @@
 #include "actors/monitor/vault/lag_watch.h"
 
+#include "actors/monitor/rows/probe_entry.h"
 #include "actors/monitor/vault/commands.h"
 
 namespace dfs {
@@ -52,7 +53,9 @@ Task<Result<void>> LagWatch::look() {
       changed_ms_ = std::max(point.time_ms, settings.begun_ms);
       break;
     }
-    const auto is_change = [](const auto& entry) { return !is_progress_of_vault(entry->type); };
+    const auto is_change = [](const auto& entry) {
+      return !is_progress_of_vault(entry->type) && entry->type != ProbeLog::kType;
+    };
     const auto change = std::ranges::find_if(*read, is_change);
     if (change != read->end()) changed_ms_ = (*change)->time_ms;
     seen_ = read->back()->index;

@@ -6,6 +6,7 @@
 #include "actors/client/list_leases.h"
 #include "cli/commands.h"
 #include "cli/local/failures.h"
+#include "cli/machine_option.h"
 #include "cli/parsing/arguments.h"
 #include "cli/views/explain.h"
 #include "cli/views/explain_task.h"
@@ -118,8 +119,14 @@ int explain_storage(Context& context, const ClusterMap& map, NodeId number) {
                     "when it is back it takes data again");
     }
   }
-  return show(context, name, explain_node(map, number),
-              "every group of it that holds data has as many copies as its pool asks for");
+  show(context, name, explain_node(map, number),
+       "every group of it that holds data has as many copies as its pool asks for");
+  const MachineList machines = context.json() ? MachineList() : machines_if_known(context);
+  if (const MachineStatus* const machine = machine_with_node(machines, number)) {
+    context.print(name + " is on the machine " + printable(machine->name) + ": " +
+                  roles_text(*machine));
+  }
+  return context.status();
 }
 
 int show_task(Context& context, const std::string& id) {
@@ -221,7 +228,9 @@ int explain_last(Context& context) {
 
 int explain_subject(Context& context, const std::string& subject) {
   if (subject.empty()) return explain_last(context);
-  if (is_task(subject)) return show_task(context, subject);
+  const Result<std::string> task = task_with_number(context, subject);
+  if (!task) return context.fail(subject, task.error());
+  if (is_task(*task)) return show_task(context, *task);
   const std::string number =
       subject.starts_with("storage/") ? subject.substr(sizeof "storage/" - 1) : subject;
   const auto plain = plain_path(subject);
@@ -230,6 +239,12 @@ int explain_subject(Context& context, const std::string& subject) {
   if (!is_path && !is_node) {
     const auto failure = Failures(TicketStore::default_directory()).find(subject);
     if (failure) return explain_failure(context, *failure);
+    if (const MachineList all = machines_if_known(context);
+        machine_called(all, subject) != nullptr) {
+      const Result<uint64_t> node = number_on_machine(all, subject, WantedRole::node);
+      return node ? explain_subject(context, std::to_string(*node))
+                  : context.fail("", node.error());
+    }
     return context.fail(subject, Error{Code::usage,
                                        "it is neither an absolute path, a node, a task nor the id "
                                        "of one of the last failures on this machine"});
@@ -245,7 +260,7 @@ void declare_explain_command(Command dfsctl) {
       dfsctl.add("explain", "why something is as it is, or what became of what failed",
                  {"dfsctl explain /films/video.mkv", "dfsctl explain drain/3", "dfsctl explain"});
   command.option("SUBJECT", command.runs(explain_subject),
-                 "a path, a node (3, storage/3), a task (repair, drain/3) or the id that came "
+                 "a path, a node (3, or its machine), a task (repair, drain/3) or the id that came "
                  "with an error; the last failure unless given");
 }
 const Registration kExplainCommand(Section::events, {"explain"}, declare_explain_command);

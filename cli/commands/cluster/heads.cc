@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cli/commands.h"
+#include "cli/machine_option.h"
 #include "cli/parsing/endpoints.h"
 
 namespace dfs::cli {
@@ -52,7 +53,7 @@ int list_heads(Context& context) {
     return context.status();
   }
   context.print(counted(heads->heads.size(), "head") + ", " + leader_text(*heads));
-  std::string table = "\n" + heads_table({*heads, {}, false});
+  std::string table = "\n" + heads_table({*heads, {}, false, machines_if_known(context)});
   table.pop_back();
   context.print(table);
   return context.status();
@@ -136,15 +137,11 @@ void declare_head_commands(Command head) {
 
   Command removing =
       head.add("remove", "take a head out of the cluster, dead or alive", {"dfsctl head remove 3"});
-  removing.option("HEAD", removing.runs(remove_head), "its number, as head list shows it")
-      .required()
-      .whole_number(1);
+  add_head_argument(removing, removing.runs(remove_head)).required();
 
   Command moving = head.add("transfer", "let another head lead", {"dfsctl head transfer 2"});
-  moving
-      .option("HEAD", moving.runs(transfer_lead),
-              "its number; the one that is furthest unless given")
-      .whole_number(1);
+  add_head_argument(moving, moving.runs(transfer_lead))
+      .description("its number or its machine; the one that is furthest unless given");
 }
 const Registration kHeadCommands("head", declare_head_commands);
 

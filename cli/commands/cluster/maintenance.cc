@@ -4,6 +4,7 @@
 
 #include "broker/config.h"
 #include "cli/commands.h"
+#include "cli/machine_option.h"
 #include "cli/views/nodes_view.h"
 
 namespace dfs::cli {
@@ -17,10 +18,6 @@ Option add_time_option(Command command, const std::string& name, Duration& time,
     return {};
   };
   return command.option(name, read, help).type_name("TIME");
-}
-
-Option add_node_argument(Command command, NodeId& node) {
-  return command.option("NODE", node, "its number, as node list shows it").whole_number(1);
 }
 
 struct MaintainChoice {
@@ -62,7 +59,7 @@ void declare_maintain_command(Command node) {
                              {"dfsctl node maintain 3 --for 1h", "dfsctl node maintain 3 --end"});
   command.notes("Status 0 means that the machine may stop. Status 1 means that it may not.");
   MaintainChoice& choice = command.runs(maintain_node);
-  add_node_argument(command, choice.node).required();
+  add_node_argument(command, choice.node, WantedRole::any_node).required();
   Option lasts = add_time_option(command, "--for", choice.lasts,
                                  "how long repairs wait; default 30m, at most 7d");
   add_time_option(command, "--wait", choice.wait, "wait so long for a yes, or for the machine");

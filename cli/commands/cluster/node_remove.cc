@@ -4,6 +4,7 @@
 #include "actors/client/maintenance.h"
 #include "broker/config.h"
 #include "cli/commands.h"
+#include "cli/machine_option.h"
 #include "cli/views/check_view.h"
 #include "cli/views/nodes_view.h"
 
@@ -146,9 +147,7 @@ void declare_node_remove_command(Command node) {
   Command command = node.add("remove", "take a node out for good; refused while any block needs it",
                              {"dfsctl node drain 3", "dfsctl node remove 3"});
   Removal& removal = command.runs(remove_as_asked);
-  command.option("NODE", removal.node, "its number, as node list shows it")
-      .required()
-      .whole_number(1);
+  add_node_argument(command, removal.node).required();
   Option accept = command.flag(
       "--accept-loss", removal.accept_loss,
       "of a node that is down and never comes back: say what would be lost without it");

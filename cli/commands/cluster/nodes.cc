@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cli/commands.h"
+#include "cli/machine_option.h"
 #include "cli/views/agents_view.h"
 #include "cli/views/nodes_view.h"
 
@@ -105,6 +106,9 @@ int show_node(Context& context, NodeId number) {
     if (job.until_ms != 0) line += ", next " + human_time(job.until_ms);
     context.print(line);
   }
+  const MachineList machines = machines_if_known(context);
+  if (const MachineStatus* const machine = machine_with_node(machines, number))
+    context.print("machine  " + printable(machine->name) + ": " + roles_text(*machine));
   return context.status();
 }
 
@@ -189,8 +193,7 @@ int scrub(Context& context, NodeId number, ScrubAction action) {
 
 // Lets the command call `run` with the number of a node; returns that argument.
 Option on_node(Command command, auto run, auto... action) {
-  return command.option("NODE", command.runs(run, action...), "its number, as node list shows it")
-      .whole_number(1);
+  return add_node_argument(command, command.runs(run, action...));
 }
 
 void declare_node_commands(Command dfsctl) {

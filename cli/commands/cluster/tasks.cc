@@ -2,6 +2,7 @@
 
 #include "broker/config.h"
 #include "cli/commands.h"
+#include "cli/machine_option.h"
 #include "cli/parsing/time_text.h"
 #include "cli/views/nodes_view.h"
 #include "messages/cluster/jobs.h"
@@ -106,7 +107,9 @@ struct TaskOptions {
 int control_task(Context& context, const TaskOptions& options, TaskAction action) {
   auto bytes = parse_rate(options.rate);
   if (!bytes) return context.fail("RATE", bytes.error());
-  return control(context, {options.id, action, *bytes, false});
+  const Result<std::string> id = task_with_number(context, options.id);
+  if (!id) return context.fail(options.id, id.error());
+  return control(context, {*id, action, *bytes, false});
 }
 
 void add_task_options(Command command, TaskAction action) {

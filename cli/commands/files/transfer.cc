@@ -12,6 +12,7 @@
 #include "cli/commands/lock_choice.h"
 #include "cli/commands/taken_names.h"
 #include "cli/commands/walking.h"
+#include "cli/machine_option.h"
 
 namespace dfs::cli {
 
@@ -186,22 +187,6 @@ struct GetOptions {
   ResumeChoice resume;
 };
 
-Result<NodeId> node_of(const std::string& text) {
-  std::string_view digits = text;
-  if (digits.starts_with("storage/")) digits.remove_prefix(8);
-  NodeId node = 0;
-  for (const char digit : digits) {
-    if (digit < '0' || digit > '9' || node > UINT32_MAX / 10 - 1) node = 0;
-    if (digit < '0' || digit > '9') break;
-    node = node * 10 + static_cast<NodeId>(digit - '0');
-  }
-  if (node == 0) {
-    return Result<NodeId>(Code::usage,
-                          "not a storage node; give its number, as cluster status shows it");
-  }
-  return node;
-}
-
 // One get of a command, with what all of its sources share.
 class Get {
  public:
@@ -264,7 +249,7 @@ void Get::run(const std::string& text, const std::string& target, TargetKind kin
 int get(Context& context, GetOptions options) {
   TransferOptions transfer = transfer_options(context);
   if (!options.from.empty()) {
-    auto node = node_of(options.from);
+    auto node = node_called(context, options.from);
     if (!node) return context.fail("--from", node.error());
     transfer.from = *node;
   }
@@ -343,7 +328,7 @@ void declare_transfer_commands(Command dfsctl) {
       .at_least(1);
   get_app.flag("-r,-R,--recursive", getting.recursive, "directories with all below");
   get_app.flag("-p,--preserve", getting.modes, "modes also for what is there already");
-  get_app.option("--from", getting.from, "the storage node to read from where it has a copy");
+  get_app.option("--from", getting.from, "the node or machine to read from where it has a copy");
   add_move_options(get_app, getting.choice);
   add_resume_options(get_app, getting.resume,
                      "read what was written back from the disk and compare its checksum");

@@ -74,6 +74,20 @@ struct TestTicketChecker {
 }  // namespace
 
 TEST_SUITE("monitor") {
+  TEST_CASE("stored keys open nothing else, and let no ticket in that is known to have ended") {
+    TestTicketChecker test;
+    Envelope envelope;
+    CHECK_FALSE(test.checker.judge_unheard(envelope, test.known(7)).ok());
+    envelope.header.ticket = test.ticket;
+    CHECK(test.checker.judge_unheard(envelope, test.known(7)).ok());
+    CHECK(test.judge() == "unavailable");
+    TicketKeys later = test.known(8);
+    later.revoked.push_back({"ada", test.bus.wall_ms() + 1, 0});
+    CHECK_FALSE(test.checker.judge_unheard(envelope, later).ok());
+    test.checker.observe(envelope_of(later));
+    CHECK_FALSE(test.checker.judge_unheard(envelope, test.known(7)).ok());
+  }
+
   TEST_CASE("tickets are believed while it is heard which log-ins ended, and not much longer") {
     TestTicketChecker test;
     CHECK(test.judge() == "unavailable");

@@ -52,6 +52,30 @@ TEST_SUITE("storage") {
     CHECK_FALSE(is_slow_after(1));
   }
 
+  TEST_CASE(
+      "an idle disk that cannot write, read or remove fails its trial, and a full one does not") {
+    using Operation = sim::SimDisk::Operation;
+    storage::VolumesFixture node;
+    REQUIRE(node.start());
+    storage::DiskWatch watch(*node.bus, node.disk, *node.volumes, std::chrono::seconds(60));
+    watch.begin();
+    const auto failure_with = [&](Operation failing, Code code) {
+      node.disk.fault = [=](Operation operation, const std::string& path) -> Result<void> {
+        if (operation != failing || !path.ends_with("/probe")) return {};
+        return {code, "it is broken"};
+      };
+      node.bus->advance(std::chrono::seconds(70));
+      return watch.failed_trial();
+    };
+    for (const Operation failing :
+         {Operation::write, Operation::sync, Operation::read, Operation::remove}) {
+      CHECK(failure_with(failing, Code::io_error) == "it is broken");
+      CHECK(failure_with(Operation::rename, Code::io_error).empty());
+    }
+    CHECK(failure_with(Operation::write, Code::no_space).empty());
+    CHECK(node.volumes->stats().sum.bytes_written == 0);
+  }
+
   TEST_CASE("hang: a node goes on without the one of its disks that hangs") {
     storage::VolumesFixture node;
     REQUIRE(node.start());

@@ -50,6 +50,19 @@ TEST_SUITE("gateway") {
     CHECK(open.traffic.connections == 4);
   }
 
+  TEST_CASE("a port is overloaded while connections keep waiting") {
+    OpenPort open;
+    for (int i = 0; i < 6; ++i) open.connect_one();
+    CHECK(open.port.overload().empty());
+    for (int i = 0; i < HttpPort::kOverloadAfter / HttpPort::kFullPause; ++i) {
+      open.bus.advance(HttpPort::kFullPause);
+      open.watching.serve(60'000);
+    }
+    CHECK(open.port.overload().find("connections-max") != std::string::npos);
+    open.bus.advance(2 * HttpPort::kOverloadAfter);
+    CHECK(open.port.overload().empty());
+  }
+
   TEST_CASE("a second gateway cannot share a port") {
     OpenPort open;
     HttpPort second(open.bus, open.watching, open.traffic, 1, 1, nullptr);
