@@ -83,15 +83,14 @@ Task<Result<MaintenanceReply>> MaintenanceRequests::judge_afresh(MaintainNode re
   const Instant asked = head_.bus.now();
   const Duration patience = std::max<Duration>(kHeartbeatsAwaited * head_.settings.heartbeat_period,
                                                std::chrono::seconds(3));
-  Result<MaintenanceReply> verdict = judge(request, head_.settings.down_after);
+  DFS_CO_VALUE(const ClusterStatus status, status_());
+  Result<MaintenanceReply> verdict = judge(request, status, head_.settings.down_after);
   if (!verdict || request.force) co_return verdict;
-  const std::string warning = verdict->warning;
   do {
     DFS_AWAIT(sleep(head_.bus, kLookForSigns));
     if (!head_.works()) co_return head_.service.not_serving();
-    verdict = judge(request, head_.bus.now() - asked);
+    verdict = judge(request, status, head_.bus.now() - asked);
   } while (!verdict && head_.bus.now() - asked < patience);
-  if (verdict) verdict->warning = warning;
   co_return verdict;
 }
 
@@ -107,6 +106,7 @@ Result<Absent> MaintenanceRequests::with_new_losses(Absent absent) const {
 }
 
 Result<MaintenanceReply> MaintenanceRequests::judge(const MaintainNode& request,
+                                                    const ClusterStatus& status,
                                                     Duration silence_max) const {
   const ClusterView& cluster = head_.cluster;
   const std::string number = std::to_string(request.node);
@@ -128,22 +128,26 @@ Result<MaintenanceReply> MaintenanceRequests::judge(const MaintainNode& request,
                                      "--force"};
   }
   DFS_CHECK(check_no_other_maintenance(cluster, head_.replica.time_ms(), reply.nodes));
+  silent = std::move(silent) + unreached_among(status.nodes);
   silent.heads.merge(voters_behind(head_.replica));
   silent.heads.merge(stuck_members(head_.replica, head_.bus.now()));
   DFS_VALUE(const Absent absent, with_new_losses(silent));
   if (machine.heads.contains(reply.leader))
     reply.successor = successor_among(heads, absent + machine);
   reply.warning = harm_of_stop(cluster, heads, absent, machine);
+  const FileTroubles& files = status.troubled_files;
+  if (reply.warning.empty() && (files.unreadable + files.lost > 0 || files.counting))
+    reply.warning = "some files may have no good copy within reach (see dfsctl health files)";
+  for (const std::string& pool : pools_stopped_by(cluster, absent, machine)) {
+    reply.warning += (reply.warning.empty() ? "the pool " : "; the pool ") + pool +
+                     " takes no writes while the machine is away";
+  }
   if (!reply.warning.empty() && !request.force) {
     const std::string away = names_in(only_those(silent, machine, false));
     return Error{Code::conflict,
                  "storage/" + number + " may not stop now: " + reply.warning +
                      (away.empty() ? "; wait for running repairs, or accept the outage with --force"
                                    : "; first bring back " + away)};
-  }
-  for (const std::string& pool : pools_stopped_by(cluster, absent, machine)) {
-    reply.warning += (reply.warning.empty() ? "the pool " : "; the pool ") + pool +
-                     " takes no writes while the machine is away";
   }
   return reply;
 }

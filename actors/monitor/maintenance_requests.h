@@ -14,8 +14,9 @@ class MaintenanceRequests {
  public:
   static constexpr size_t kWaitingMax = 64;
 
-  MaintenanceRequests(const Leadership& head, const Authority& authority)
-      : head_(head), authority_(authority) {}
+  using AskStatus = std::function<Result<ClusterStatus>()>;
+  MaintenanceRequests(const Leadership& head, const Authority& authority, AskStatus status)
+      : head_(head), authority_(authority), status_(std::move(status)) {}
 
   void on(const Envelope& envelope, const MaintainNode& request);
   void stop() { scope_.clear(); }
@@ -24,12 +25,14 @@ class MaintenanceRequests {
   Task<void> serve(Envelope origin, MaintainNode request, std::string by);
   Task<Result<MaintenanceReply>> judge_afresh(MaintainNode request);
   // Who has been silent for `silence_max` counts as stopped.
-  Result<MaintenanceReply> judge(const MaintainNode& request, Duration silence_max) const;
+  Result<MaintenanceReply> judge(const MaintainNode& request, const ClusterStatus& status,
+                                 Duration silence_max) const;
   Result<Absent> with_new_losses(Absent absent) const;
   Task<Result<MaintenanceReply>> record(SetMaintenance command);
 
   const Leadership& head_;
   const Authority& authority_;
+  const AskStatus status_;
   TaskScope scope_;  // last: its flows use all of the above
 };
 

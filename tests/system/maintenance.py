@@ -119,7 +119,7 @@ def the_page_maintains_and_shrinks_a_cluster_whose_heads_heal(t):
     admin.wait_healthy(heads=3, nodes=4)
 
     e.start("--join", welcome["invitation"], *flags)
-    admin.ctl("pool", "create", "cold", "--code", "3+2", "--groups", "2")
+    admin.ctl("pool", "create", "cold", "--code", "3+2", "--groups", "2", "--min-copies", "1")
     admin.ctl("pool", "set", "default", "--replicas", "3")
     admin.ctl("mkdir", "/archive")
     admin.ctl("setattr", "--pool", "cold", "/archive")

@@ -114,13 +114,64 @@ bool is_on_machine(const ClusterView& cluster, const GroupView& first, const Abs
   });
 }
 
-// Groups without data follow the nodes, so it is enough that the pool has nodes.
-bool takes_writes(const ClusterView& cluster, const PoolView& pool, const Absent& absent) {
-  const uint32_t needed = pool.redundancy().nodes_for(pool.min_copies);
-  const auto works = [&](const NodeView& node) {
-    return !absent.nodes.contains(node.node) && node.has_class(pool.disk_class);
+// The members of each band that take new blocks. A write needs one band with enough of them.
+std::vector<Spread> write_targets(const ClusterView& cluster, const PoolView& pool,
+                                  const Absent& absent) {
+  const Spread none{{}, 0, 0, pool.redundancy().nodes_for(pool.min_copies)};
+  const auto add = [&](Spread& target, const NodeView* node) {
+    if (node != nullptr && node->has_class(pool.disk_class) && !absent.nodes.contains(node->node) &&
+        !absent.full.contains(node->node))
+      target.add(machine_of(*node));
   };
-  return static_cast<size_t>(std::ranges::count_if(cluster.map().nodes, works)) >= needed;
+  std::vector<Spread> targets;
+  for (const GroupView& band : cluster.map().groups) {
+    if (band.pool != pool.id || band.slot != 0) continue;
+    Spread& target = targets.emplace_back(none);
+    // A band without data follows the nodes, so no other one is better.
+    if (!band.used) {
+      for (const NodeView& node : cluster.map().nodes) add(target, &node);
+      return {target};
+    }
+    for (const GroupView& slot : cluster.band_of(band)) {
+      for (const NodeId member : slot.members) add(target, cluster.node(member));
+    }
+  }
+  return targets;
+}
+
+// Whether `more` further machines can end all writes. One of them must be in the first target that
+// is left, so the search is narrow.
+bool can_end_writes(std::span<const Spread> targets, std::set<std::string>& failed, uint32_t more) {
+  const auto left = std::ranges::find_if(targets, [&](const Spread& target) {
+    size_t present = target.present;
+    for (const std::string& machine : failed) {
+      if (target.on_machines.contains(machine)) present -= target.on_machines.at(machine);
+    }
+    return present >= target.needed;
+  });
+  if (left == targets.end()) return true;
+  if (more == 0 || left->spare_machines() >= failed.size() + more) return false;
+  for (const auto& [machine, share] : left->on_machines) {
+    if (!failed.insert(machine).second) continue;
+    const bool ends = can_end_writes({left, targets.end()}, failed, more - 1);
+    failed.erase(machine);
+    if (ends) return true;
+  }
+  return false;
+}
+
+bool takes_writes(const ClusterView& cluster, const PoolView& pool, const Absent& absent) {
+  return std::ranges::any_of(write_targets(cluster, pool, absent), &Spread::suffices);
+}
+
+// So many machines, up to `most`, may fail before the pool takes no writes.
+uint32_t spare_for_writes(const ClusterView& cluster, const PoolView& pool, const Absent& absent,
+                          uint32_t most) {
+  const std::vector<Spread> targets = write_targets(cluster, pool, absent);
+  std::set<std::string> failed;
+  uint32_t spare = 0;
+  while (spare < most && !can_end_writes(targets, failed, spare + 1)) ++spare;
+  return spare;
 }
 
 }  // namespace
@@ -152,11 +203,20 @@ Absent absent_now(const ClusterView& cluster, const Members& members,
   for (const NodeView& node : cluster.map().nodes) {
     if (node.state != NodeState::up || members.silence(node.node, now) >= limit)
       absent.nodes.insert(node.node);
+    if (!members.accepts_writes(node.node)) absent.full.insert(node.node);
   }
   for (const HeadStatus& head : heads) {
     if (!is_heard_within(head, limit)) absent.heads.insert(head.head);
   }
   return absent;
+}
+
+Absent unreached_among(const std::vector<NodeStatus>& nodes) {
+  Absent unreached;
+  for (const NodeStatus& node : nodes) {
+    if (!node.unreached_by.empty()) unreached.nodes.insert(node.view.node);
+  }
+  return unreached;
 }
 
 Absent whole_machine(const ClusterView& cluster, const std::vector<HeadStatus>& heads,
@@ -175,6 +235,7 @@ Absent whole_machine(const ClusterView& cluster, const std::vector<HeadStatus>& 
 Absent operator+(Absent some, const Absent& more) {
   some.nodes.insert(more.nodes.begin(), more.nodes.end());
   some.heads.insert(more.heads.begin(), more.heads.end());
+  some.full.insert(more.full.begin(), more.full.end());
   return some;
 }
 
@@ -198,6 +259,17 @@ FaultTolerance tolerance(const ClusterView& cluster, const std::vector<HeadStatu
     if (parts.spare_machines() != found.machines || found.by_pools.size() == kPoolsNamed) continue;
     found.by_pools.push_back(cluster.pool(id).name);
     limits += (limits.empty() ? "" : " and by ") + parts_text(cluster.pool(id), parts);
+  }
+  for (const PoolView& pool : cluster.map().pools) {
+    if (pool.retired || found.machines == 0) continue;
+    const uint32_t spare = spare_for_writes(cluster, pool, absent, found.machines);
+    if (spare == found.machines) continue;
+    found.machines = spare;
+    found.by_heads = false;
+    found.by_pools = {pool.name};
+    const uint32_t nodes = pool.redundancy().nodes_for(pool.min_copies);
+    limits = "the pool " + pool.name + " (a write needs " + std::to_string(nodes) +
+             (nodes == 1 ? " node" : " nodes") + " with room)";
   }
   found.text = (found.machines == 0 ? "no machine" : machines_text(found.machines)) +
                " may fail now; limited by " + limits;

@@ -21,17 +21,20 @@ bool is_heard_within(const HeadStatus& head, Duration limit);
 struct Absent {
   std::set<NodeId> nodes;
   std::set<MemberId> heads;
+  std::set<NodeId> full = {};  // these count as stopped only for writes
 };
 // All that are down, or silent for `limit`.
 Absent absent_now(const ClusterView& cluster, const Members& members,
                   const std::vector<HeadStatus>& heads, Duration limit, Instant now);
+// The nodes that send heartbeats, but do not answer.
+Absent unreached_among(const std::vector<NodeStatus>& nodes);
 // The nodes and heads on the machine of this node.
 Absent whole_machine(const ClusterView& cluster, const std::vector<HeadStatus>& heads,
                      const NodeView& node);
 Absent operator+(Absent some, const Absent& more);
 
-// How many further machines may fail, whichever they are, so that a majority of the heads remains
-// and each block can be read.
+// How many further machines may fail, whichever they are, so that a majority of the heads remains,
+// each block can be read, and each pool takes writes.
 FaultTolerance tolerance(const ClusterView& cluster, const std::vector<HeadStatus>& heads,
                          const Absent& absent);
 

@@ -22,7 +22,7 @@ struct SomeMachines {
     }
   }
   void add_band(ErasureCode code) {
-    map.pools.push_back({"cold", code.parity + 1, code.parity, 1, 1, false, code});
+    map.pools.push_back({"cold", code.parity + 1, 1, 1, 1, false, code});
     for (uint32_t slot = 0; slot < code.slots(); ++slot) {
       map.groups.push_back({1 + slot, 1, {slot + 1}, true, 1, {}, {}, slot});
     }
@@ -89,6 +89,24 @@ TEST_SUITE("monitor") {
     cluster.absent.heads = {3};
     CHECK(cluster.harm(1) == "only 1 of 3 heads would remain, which is no majority");
     CHECK(cluster.harm(4) == "");
+  }
+
+  TEST_CASE("tolerance: each pool must keep a band that takes writes") {
+    SomeMachines cluster(5, 5, 3);
+    cluster.map.pools[0].min_copies = 2;
+    CHECK(cluster.now().text ==
+          "1 machine may fail now; limited by the pool default (a write needs 2 nodes with room)");
+    cluster.map.groups.push_back({1, 1, {2, 3, 4}, true});
+    CHECK(cluster.now().machines == 1);
+    SUBCASE("no two machines are in all groups") {
+      cluster.map.groups[1].members = {3, 4, 5};
+    }
+    SUBCASE("an empty group follows the nodes") {
+      cluster.map.groups[1].used = false;
+    }
+    CHECK(cluster.now().machines == 2);
+    cluster.absent.full = {1, 2, 3};
+    CHECK(cluster.now().machines == 0);
   }
 
   TEST_CASE("tolerance: a stop may end the writes of a pool") {

@@ -109,6 +109,17 @@ TEST_SUITE("monitor") {
     CHECK(cluster.duties[3].be_head);
   }
 
+  TEST_CASE("machines: a stop that ends the writes of a pool needs force") {
+    FourServers cluster;
+    REQUIRE(
+        cluster.ask(SetPool{.name = "wide", .create = true, .replicas = 4, .min_copies = 4}).ok());
+    cluster.pass(1s);
+    CHECK(cluster.status().may_fail.machines == 0);
+    CHECK(cluster.maintain({4}).code() == Code::conflict);
+    CHECK(cluster.maintain({.node = 4, .force = true})->warning ==
+          "the pool wide takes no writes while the machine is away");
+  }
+
   TEST_CASE("machines: a server has settled when its head answers and votes") {
     FourServers cluster;
     for (NodeId node = 1; node <= 4; ++node) CHECK(cluster.duties[node].unsettled == "");
