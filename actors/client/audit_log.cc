@@ -15,7 +15,8 @@ bool is_of_audit(const Event& event) {
       "grant-key-added",   "head-keys-given",    "keys-exported",
       "keys-saved",        "join-token-removed", "vault-set",
       "vault-removed",     "vault-pool-set",     "vault-restored",
-      "head-keys-changed", "vault-resumed",      "vault-restore-began"};
+      "head-keys-changed", "vault-resumed",      "vault-restore-began",
+      "files-given-up"};
   return event.actor != kLogActor || topics.contains(event.topic);
 }
 

@@ -291,6 +291,12 @@ def loss_of_a_node_is_accepted(t):
     report = shown.json[-1]
     check(lost and len(report["losing"]) > 0, f"nothing is lost: {shown.out}")
     check(len(lost) < len(files.sums), "all is lost, so the test shows little")
+    wait_until(lambda: cluster.status()["troubled_files"]["unreadable"] == len(lost), "the count")
+    listed = cluster.ctl("health", "files").out.splitlines()[:-1]
+    check_equal(set(listed), {f"unreadable  {name}" for name in lost}, "the list")
+    check("0 lost" in cluster.ctl("health", "accept-loss").out, "a node that is away is a loss")
+    check("nothing was changed" in cluster.ctl("health", "accept-loss", "--confirm", "1").out,
+          "files that are only away were given up")
     wrong = cluster.begin("node", "remove", str(number), "--accept-loss", "--confirm", "1-1-0")
     check(wrong.wait() not in (0, 2), "any word will do")
     check(number in [n["node"] for n in cluster.map()["nodes"]], "the node is gone already")

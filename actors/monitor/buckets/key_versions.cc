@@ -58,6 +58,8 @@ Result<RecordedVersion> recorded_version(std::string_view row_key, std::string_v
   DFS_VALUE(const KeyVersionRow row, decode<KeyVersionRow>(value));
   RecordedVersion version{read_u64(row_key, 1),
                           std::string(row_key.substr(kAround, row_key.size() - 2 * kAround))};
+  version.ino = row.ino;
+  version.id = row.id;
   if (row.ino == 0) return version;
   DFS_VALUE(version.file, decode<InodeRow>(row.inode.bytes));
   return version;

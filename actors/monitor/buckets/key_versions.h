@@ -79,6 +79,8 @@ struct RecordedVersion {
   Ino bucket = 0;
   std::string key;
   InodeRow file = {};
+  Ino ino = 0;
+  std::string id = {};
 };
 Result<RecordedVersion> recorded_version(std::string_view row_key, std::string_view value);
 

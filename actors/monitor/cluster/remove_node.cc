@@ -3,6 +3,7 @@
 #include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/groups_of.h"
 #include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/rows/census_rows.h"
 #include "actors/monitor/tree/operations.h"
 
 namespace dfs {
@@ -139,6 +140,8 @@ Result<ChangeNodeReply> remove_node(VersionedRows& rows, const SetStanding& requ
   auto epoch = grow_map_epoch(rows);
   if (!epoch) return epoch.error();
   for (auto& [id, group] : removal->changed) {
+    if (rows.level() >= kFencingLevel && std::ranges::count(removal->given_up, id) > 0)
+      DFS_CHECK(suspect_band(rows, id - group.slot, true));
     group.epoch = group.fenced = *epoch;
     rows.put(keys::group(id), std::move(group));
   }

@@ -3,16 +3,20 @@
 #include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/rows/census_rows.h"
 #include "actors/monitor/tree/operations.h"
 
 namespace dfs {
 
 namespace {
 
+enum class FillReach : uint8_t { too_few, all_holders, complete_source };
+
 // Whether the fill has seen all that the band has acknowledged: one of its sources is complete, or
 // it has asked every holder. A complete sibling is enough, because it lists all blocks. The fill
 // has restored each of them, or has counted it as unreadable.
-bool suffices(const std::vector<GroupRow>& band, uint32_t own_slot, const GroupFilled& filled) {
+FillReach reach_of(const std::vector<GroupRow>& band, uint32_t own_slot,
+                   const GroupFilled& filled) {
   bool all = true;
   for (const GroupRow& slot : band) {
     for (const NodeId node : holders(slot)) {
@@ -21,11 +25,11 @@ bool suffices(const std::vector<GroupRow>& band, uint32_t own_slot, const GroupF
       const bool source =
           own ? includes(filled.sources, node)
               : std::ranges::count(filled.siblings, SlotHolder{slot.slot, node}) > 0;
-      if (source && is_complete(slot, node)) return true;
+      if (source && is_complete(slot, node)) return FillReach::complete_source;
       all = all && source;
     }
   }
-  return all;
+  return all ? FillReach::all_holders : FillReach::too_few;
 }
 
 }  // namespace
@@ -43,7 +47,12 @@ Result<Done> set_filled(VersionedRows& rows, const SetFilled& request) {
     DFS_VALUE(const std::vector<GroupRow> band, band_of(rows, filled.group, group));
     // The leader names a node as its own source if it has found each live block there.
     const bool is_proven = rows.level() >= kFencingLevel && includes(filled.sources, filled.node);
-    if (!is_proven && !suffices(band, group.slot, filled)) continue;
+    const FillReach reach = reach_of(band, group.slot, filled);
+    if (!is_proven && reach == FillReach::too_few) continue;
+    const bool has_all =
+        is_proven || (reach == FillReach::complete_source && filled.unreadable == 0);
+    if (!has_all && rows.level() >= kFencingLevel)
+      DFS_CHECK(suspect_band(rows, filled.group - group.slot));
     group.lacking.erase(lack);
     if (epoch == 0) {
       auto grown = grow_map_epoch(rows);

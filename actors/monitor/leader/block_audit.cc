@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/monitor/leader/block_lists.h"
 #include "actors/monitor/rows/move_rows.h"
-#include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/rows/vault_rows.h"
 #include "messages/feature_levels.h"
 
@@ -12,23 +12,7 @@ namespace dfs {
 namespace {
 
 constexpr size_t kAuditsAtOnce = 4096;  // each keeps 16 KB of its node's list
-constexpr size_t kAuditPageRows = 512;
 constexpr Duration kAuditPause = std::chrono::milliseconds(1);  // between pages, for other requests
-constexpr Duration kAuditAnswer = std::chrono::seconds(5);
-
-uint64_t blocks_on_nodes(const ObjectRow& object) {
-  const bool is_stored = object.state == ObjectState::live && object.absence == Absence::none &&
-                         object.block_bytes != 0 && !object.groups.empty();
-  return is_stored ? (object.size + object.block_bytes - 1) / object.block_bytes : 0;
-}
-
-ListBlocks list_beginning_at(const BlockName& block) {
-  ListBlocks request;
-  request.group = request.after_group = block.group;
-  request.after_object = block.index == 0 ? block.object - 1 : block.object;
-  request.after_index = block.index == 0 ? UINT32_MAX - 1 : block.index - 1;
-  return request;
-}
 
 }  // namespace
 
@@ -61,33 +45,13 @@ Task<Result<void>> BlockAudit::pass() {
   const auto is_open = [](const auto& entry) { return entry.second.is_open(); };
   std::string from = keys::object(0);
   while (!from.empty() && std::ranges::any_of(subjects_, is_open)) {
-    DFS_CO_VALUE(Page page, read_page(from));
+    DFS_CO_VALUE(ObjectPage page, read_object_page(table_, from));
     for (auto& object : page.objects)
       DFS_AWAIT(check_object(object.first, std::move(object.second)));
     from = std::move(page.next);
     DFS_AWAIT(sleep(bus_, kAuditPause));
   }
   co_return Result<void>();
-}
-
-Result<BlockAudit::Page> BlockAudit::read_page(const std::string& from) const {
-  Page page;
-  Result<void> decoded;
-  DFS_CHECK(table_.scan(from, keys::object(kSmallObjectBit), [&](auto key, auto value) {
-    if (page.objects.size() == kAuditPageRows) {
-      page.next = key;
-      return false;
-    }
-    Result<ObjectRow> row = decode<ObjectRow>(value);
-    if (!row) {
-      decoded = row.error();
-      return false;
-    }
-    page.objects.emplace_back(read_u64(key, 1), std::move(*row));
-    return true;
-  }));
-  DFS_CHECK(decoded);
-  return page;
 }
 
 Task<void> BlockAudit::check_object(ObjectId id, ObjectRow object) {
@@ -119,19 +83,16 @@ Task<Result<void>> BlockAudit::look_for(Subject* subject, BlockName block, int64
   if (!cluster_.is_up(result.node)) co_return Error{Code::unavailable, address + " is down"};
   DFS_CO_VALUE(const bool is_excused, is_known_loss(block, created_ms));
   if (is_excused && result.finding == AuditResult::Finding::excused) co_return Result<void>();
-  const Link link = cluster_.node(result.node)->endpoint;
-  CallOptions options;
-  options.deadline = kAuditAnswer;
-  DFS_AWAIT_VALUE(const Answer<ListBlocks> answer,
-                  calls_.call(link, address, list_beginning_at(block), std::move(options)));
+  DFS_AWAIT_VALUE(const ListBlocksReply list,
+                  list_blocks_from(calls_, cluster_, result.node, block, kListEntriesMax));
   const Place place(block.object, block.index);
   bool is_damaged = false;
   subject->good.clear();
-  for (const BlockView& listed : answer.message.blocks) {
+  for (const BlockView& listed : list.blocks) {
     if (!listed.bad) subject->good.emplace_back(listed.object, listed.index);
     is_damaged = is_damaged || (listed.bad && Place(listed.object, listed.index) == place);
   }
-  if (std::ranges::binary_search(subject->good, place) || !is_needed(block))
+  if (std::ranges::binary_search(subject->good, place) || !is_needed_block(table_, block))
     co_return Result<void>();
   if (is_excused || is_damaged) {
     result.finding = AuditResult::Finding::excused;
@@ -144,17 +105,19 @@ Task<Result<void>> BlockAudit::look_for(Subject* subject, BlockName block, int64
   co_return Result<void>();
 }
 
+bool BlockAudit::is_given_up(ObjectId id) const {
+  const auto row = Rows(table_).get<ObjectRow>(keys::object(id));
+  return row && row->value_or(ObjectRow()).given_up;
+}
+
 bool BlockAudit::is_needed(const BlockName& block) const {
-  const auto row = Rows(table_).get<ObjectRow>(keys::object(block.object));
-  if (!row) return true;
-  const std::optional<ObjectRow>& object = *row;
-  if (!object || block.index >= blocks_on_nodes(*object)) return false;
-  return block.group - object->layout(block.object).group_of(block.index) < object->code.slots();
+  return is_needed_block(table_, block) && !is_given_up(block.object);
 }
 
 // A restore reports by itself what it has not found. Its history may name blocks that are long
 // gone. But the vault heals only groups that lack a block, so what it has gets no such excuse.
 Result<bool> BlockAudit::is_known_loss(const BlockName& block, int64_t created_ms) const {
+  if (is_given_up(block.object)) return true;
   Rows rows(table_);
   DFS_VALUE(const auto content, rows.get<ContentRow>(keys::content()));
   if (content && block.object < content->unknown_below) {

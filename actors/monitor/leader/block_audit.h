@@ -39,7 +39,7 @@ class BlockAudit {
   // Covers all objects that are in the table now. The audits that wait share one pass over it.
   // `done` is called later, and never after this object has ended.
   void begin(GroupId group, NodeId node, Done done);
-  // Whether a live object has that block in that group. True if the table cannot be read.
+  // Whether a live object has that block in that group, and nobody has accepted its loss.
   bool is_needed(const BlockName& block) const;
 
  private:
@@ -50,16 +50,12 @@ class BlockAudit {
     std::vector<Place> good = {};  // of the last page of the node's list, in order
     bool is_open() const { return result.finding < AuditResult::Finding::missing; }
   };
-  struct Page {
-    std::vector<std::pair<ObjectId, ObjectRow>> objects;
-    std::string next;  // key; empty: the table ends here
-  };
 
   Task<void> work();
   Task<Result<void>> pass();
-  Result<Page> read_page(const std::string& from) const;
   Task<void> check_object(ObjectId id, ObjectRow object);
   Task<Result<void>> look_for(Subject* subject, BlockName block, int64_t created_ms);
+  bool is_given_up(ObjectId id) const;
   Result<bool> is_known_loss(const BlockName& block, int64_t created_ms) const;
 
   Bus& bus_;

@@ -3,6 +3,8 @@
 
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/recovery/operations.h"
+#include "actors/monitor/rows/census_rows.h"
+#include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/stored_forms.h"
 
 namespace dfs {
@@ -75,6 +77,11 @@ Result<NoteMissingReply> note_missing(VersionedRows& rows, const NoteMissing& re
     rows.put(keys::kMissing, StoredMissingRow::of(request.files));
   } else {
     rows.put(keys::kMissing, MissingRow{request.files});
+  }
+  if (rows.level() < kFencingLevel || request.files.empty()) return NoteMissingReply();
+  DFS_VALUE(const ClusterView cluster, ClusterView::load(rows));
+  for (const GroupView& group : cluster.map().groups) {
+    if (group.slot == 0 && group.used) DFS_CHECK(suspect_band(rows, group.group));
   }
   return NoteMissingReply();
 }

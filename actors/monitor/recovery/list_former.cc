@@ -64,7 +64,6 @@ class FormerFiles {
     return std::optional<EndedFile>();
   }
 
- private:
   // When the directory, or one above it, was removed; 0: it was not.
   Result<LogIndex> removal_of(Ino directory) {
     if (const auto known = removals_.find(directory); known != removals_.end()) {
@@ -80,6 +79,7 @@ class FormerFiles {
     return removals_[directory] = 0;
   }
 
+ private:
   Rows& rows_;
   std::map<Ino, LogIndex> removals_;
 };
@@ -105,11 +105,11 @@ class FormerWay {
     return at == top;
   }
 
-  Result<std::string> path_of(const EndedFile& file) {
+  Result<std::string> path_of(const EndedFile& file, size_t& reads) {
     std::string path;
     InodeRow inode = file.inode;
     for (Ino at = file.ino; at > kRootIno && path.size() < kDeepPathBytesMax;) {
-      DFS_VALUE(const std::string name, name_of(at, inode));
+      DFS_VALUE(const std::string name, name_of(at, inode, reads));
       path.insert(0, "/" + name);
       at = inode.parent;
       DFS_VALUE(inode, directory(at));
@@ -126,7 +126,8 @@ class FormerWay {
     return row.value_or(InodeRow());
   }
 
-  Result<std::string> name_of(Ino ino, const InodeRow& inode) {
+  Result<std::string> name_of(Ino ino, const InodeRow& inode, size_t& reads) {
+    ++reads;
     if (!inode.name.empty()) return inode.name;
     const std::string prefix = keys::entries(inode.parent);
     for (Rows* const rows : {static_cast<Rows*>(&then_), &now_}) {
@@ -137,6 +138,7 @@ class FormerWay {
         if (entry && entry->ino == ino) name = key.substr(prefix.size());
         return name.empty() && ++searched < kEntriesSearched;
       }));
+      reads += searched;
       if (!name.empty()) return name;
     }
     return "(inode " + std::to_string(ino) + ")";
@@ -155,7 +157,9 @@ Result<FormerFile> with_own_objects(Rows& rows, const EndedFile& file) {
   return FormerFile{Blob{file.row()}, {objects.begin(), objects.end()}};
 }
 
-Result<FormerList> name_former(Rows& rows, LogIndex last, const std::string& row) {
+}  // namespace
+
+Result<FormerList> name_former(Rows& rows, LogIndex last, const std::string& row, size_t& reads) {
   DFS_VALUE(const std::optional<EndedFile> file, FormerFiles(rows).at(row));
   if (!file) return FormerList();
   DFS_VALUE(FormerFile named, with_own_objects(rows, *file));
@@ -166,15 +170,25 @@ Result<FormerList> name_former(Rows& rows, LogIndex last, const std::string& row
     DFS_VALUE(SnapshotRow keeper, rows.require<SnapshotRow>(keys::snapshot(*snapshot)));
     named.snapshot = std::move(keeper.name);
   }
-  DFS_VALUE(named.path, FormerWay(rows, snapshot.value_or(file->ended - 1), last).path_of(*file));
+  DFS_VALUE(named.path,
+            FormerWay(rows, snapshot.value_or(file->ended - 1), last).path_of(*file, reads));
   named.version = file->inode.version;
   return FormerList{{std::move(named)}};
 }
 
-}  // namespace
+Result<std::string> search_path_of(Rows& rows, LogIndex last, Ino ino, size_t& reads) {
+  DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(ino)));
+  return FormerWay(rows, last, last).path_of({ino, 0, inode.value_or(InodeRow())}, reads);
+}
+
+Result<bool> is_in_removed_tree(Rows& rows, Ino directory) {
+  DFS_VALUE(const LogIndex removal, FormerFiles(rows).removal_of(directory));
+  return removal != 0;
+}
 
 Result<FormerList> list_former(Rows& rows, LogIndex last, const ListFormer& request) {
-  if (!request.named.bytes.empty()) return name_former(rows, last, request.named.bytes);
+  size_t reads = 0;
+  if (!request.named.bytes.empty()) return name_former(rows, last, request.named.bytes, reads);
   const std::string inodes(1, keys::kInode);
   const std::string history = keys::kHistory + inodes;
   const std::string orphans(1, keys::kOrphan);

@@ -159,9 +159,10 @@ struct ObjectRow {
   uint64_t used_bytes = 0;  // of a small object in use that has no `size`
   bool passes_on = false;   // of an index: it is one use of each object that it names
   Absence absence = Absence::none;
+  bool given_up = false;  // an administrator has accepted its loss (../census.md)
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
              copies, slices, pool, pack, pack_offset, code, placed, visited, left, former_packs,
-             resident, uses, used_bytes, passes_on, absence)
+             resident, uses, used_bytes, passes_on, absence, given_up)
 
   Layout layout(ObjectId id) const { return {id, block_bytes, groups, overrides, code}; }
 };

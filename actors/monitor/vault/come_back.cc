@@ -163,6 +163,7 @@ Result<Done> finish_fetch(VersionedRows& rows, const FinishFetch& command) {
   row->groups = layout.groups;
   row->overrides = layout.overrides;
   row->code = layout.code;
+  row->given_up = false;
   rows.put(keys::object(layout.object), std::move(*row));
   return Done{};
 }

@@ -1,5 +1,7 @@
 #include "actors/monitor/vault/loss_search.h"
 
+#include "actors/monitor/leader/block_lists.h"
+#include "actors/monitor/rows/census_rows.h"
 #include "actors/monitor/rows/move_rows.h"
 #include "actors/monitor/rows/object_kinds.h"
 #include "messages/blocks.h"
@@ -10,12 +12,6 @@ namespace {
 
 constexpr size_t kSearchedRowsAtOnce = 512;
 constexpr Duration kBlockListAnswer = std::chrono::seconds(5);
-
-std::vector<NodeId> all_holders_of(const GroupView& slot) {
-  std::vector<NodeId> all = slot.members;
-  all.insert(all.end(), slot.leaving.begin(), slot.leaving.end());
-  return all;
-}
 
 // Nothing unless the object lives, belongs on the nodes, and is in the vault.
 Result<std::optional<ObjectRow>> healable_object(Table& table, ObjectId id) {
@@ -36,15 +32,9 @@ bool LossSearch::is_awaited(NodeId node) const {
 }
 
 bool LossSearch::is_sound(const GroupView& band) const {
-  const auto has_all = [this](const GroupView& slot) {
-    return std::ranges::any_of(all_holders_of(slot), [&](NodeId holder) {
-      const Heartbeat* const beat = head_.members.last(holder);
-      const bool is_good = !slot.lacks(holder) && (beat == nullptr || beat->blocks_bad == 0);
-      return head_.cluster.is_up(holder) ? is_good : is_awaited(holder);
-    });
-  };
-  return std::ranges::count_if(head_.cluster.band_of(band), has_all) >=
-         head_.cluster.pool_of(band).redundancy().nodes_to_read();
+  return has_enough_holders(head_.cluster, band, [this](const GroupView& slot, NodeId holder) {
+    return is_good_holder(head_.cluster, head_.members, slot, holder) || is_awaited(holder);
+  });
 }
 
 // After an accepted loss, a group counts as complete without its lost blocks.
@@ -60,6 +50,8 @@ Result<std::set<GroupId>> LossSearch::doubtful_bands() const {
       if (const GroupView* const group = head_.cluster.group(id)) bands.insert(group->band());
     }
   }
+  DFS_VALUE(const auto given_up, rows_with_prefix<SuspectRow>(rows, keys::kGivenUpBands));
+  for (const SuspectRow& row : given_up) bands.insert(row.band);
   return bands;
 }
 

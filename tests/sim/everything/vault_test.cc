@@ -5,6 +5,7 @@
 #include "actors/client/fsck.h"
 #include "messages/cluster/moves.h"
 #include "messages/cluster/space.h"
+#include "messages/cluster/troubled_files.h"
 #include "messages/reasons.h"
 #include "tests/sim/everything/vault_rig.h"
 #include "tests/sim/mounts/audit.h"
@@ -355,7 +356,14 @@ TEST_SUITE("sim") {
     }
     CHECK(site.has("/cold/b", noise_of(4)));
     CHECK(site.status().pools.front().replicas == 2);
-    CHECK(site.status().health == "ok");  // only a snapshot has the last lost file
+    site.stage.world.run_for(2s);
+    CHECK(site.status().health == "degraded");
+    const std::vector<TroubledFile> lost = site.ask(ListTroubledFiles()).files;
+    REQUIRE(lost.size() == 1);
+    CHECK(to_json(lost.front()) == to_json(TroubledFile{"/tmp/old", true, "s"}));
+    CHECK(site.ask(AcceptLoss{1}).files == 1);
+    site.stage.world.run_for(2s);
+    CHECK(site.status().health == "ok");
     CHECK(audit(site.stage.cluster.monitors().front()->table()) == "");
 
     site.ask(RemoveVault{});
