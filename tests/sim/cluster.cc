@@ -124,6 +124,7 @@ void Cluster::add_head(uint32_t number) {
     settings.groups = options_.groups;
     settings.growth = options_.growth;
     settings.repair_after = options_.repair_after;
+    settings.unreachable_after = options_.unreachable_after;
     settings.digest_period = options_.digest_period;
     settings.upload_lease = options_.upload_lease;
     settings.mount_lease = options_.mount_lease;

@@ -51,6 +51,7 @@ struct Options {
   Duration request_deadline = std::chrono::seconds(10);  // of a client's namespace request
   Duration pause_max = std::chrono::milliseconds(150);   // of a client between two operations
 
+  Duration unreachable_after = {};  // 0: the heads watch only heartbeats
   Duration repair_after = std::chrono::seconds(10);
   Duration digest_period = std::chrono::seconds(5);
   Duration upload_lease = std::chrono::seconds(20);

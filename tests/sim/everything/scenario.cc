@@ -42,6 +42,7 @@ void draw_pace(Scenario& scenario, Random& random) {
   options.reclaim_grace = some_ms(random, 1000, 3000);
   options.upload_lease = some_ms(random, 8000, 12'000);
   options.mount_lease = some_ms(random, 3000, 8000);
+  options.unreachable_after = std::chrono::seconds(10);
   options.scrub_period = std::chrono::minutes(2);
   options.request_deadline = some_ms(random, 6000, 8000);  // a lease may delay a request for 5 s
   options.pause_max = some_ms(random, 200, 800);

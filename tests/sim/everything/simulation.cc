@@ -9,6 +9,7 @@
 #include "tests/sim/everything/ending.h"
 #include "tests/sim/everything/exile.h"
 #include "tests/sim/everything/folder_drill.h"
+#include "tests/sim/everything/health_drill.h"
 #include "tests/sim/everything/safety_watch.h"
 #include "tests/sim/everything/set_up.h"
 #include "tests/sim/everything/vault_ordeal.h"
@@ -81,7 +82,7 @@ class Run {
       return false;
     }
     if (!is_healthy() || !stage_.must("making the pools", make_pools(stage_)) || !is_healthy() ||
-        !stage_.must("making the tree", make_tree(stage_, operator_)) ||
+        !has_no_finding(stage_) || !stage_.must("making the tree", make_tree(stage_, operator_)) ||
         !stage_.must("seating the users", seat_users())) {
       return false;
     }
@@ -303,9 +304,13 @@ class Run {
     }
     if (drill_ && !stage_.must("bringing the folders back", folders_.judge())) return false;
     return stage_.must("waiting for the end of the jobs", await_end_of_jobs(stage_)) &&
-           check_promises() && check_counts() && harm_bucket() && lose_blocks() &&
-           stage_.must("freeing all space", empty_cluster(stage_)) && is_healthy() && harm_time();
+           check_promises() && check_counts() && try_health() && harm_bucket() && lose_blocks() &&
+           stage_.must("freeing all space", empty_cluster(stage_)) && is_healthy() &&
+           (drill_ || has_no_finding(stage_)) && harm_time();
   }
+
+  // A run with a vault has its own ordeals.
+  bool try_health() { return drill_ || keeps_promises_of_health(stage_); }
 
   bool harm_bucket() {
     if (!drill_) return true;

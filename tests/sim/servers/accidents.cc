@@ -41,6 +41,7 @@ Result<void> hang_disk(Site& site, Users& users) {
   DFS_CHECK(users.check_changes_go_on());
   pass_outage(site);
   DFS_CHECK(users.check_changes_go_on());
+  DFS_CHECK(users.judge().check_count());
   if (site.random.chance(0.5)) machine.power_off();
   machine.roles.release_disks();
   machine.power_on();
@@ -107,6 +108,7 @@ Result<void> miss_disks(Site& site, Users& users) {
   if (!site.scenario.is_nearly_full) DFS_CHECK(users.check_changes_go_on());
   pass_outage(site);
   DFS_CHECK(users.check_map_is_true());
+  DFS_CHECK(users.judge().check_count());
   for (Machine* machine : machines) {
     machine->power_off();
     machine->disks().plug_in();
@@ -161,6 +163,7 @@ Result<void> stay_away(Site& site, Users& users) {
   is_cut_off ? site.world.network().isolate(machine.name) : machine.power_off();
   pass_outage(site);
   DFS_CHECK(users.check_changes_go_on());
+  DFS_CHECK(users.judge().check_count());
   site.world.network().heal();
   machine.power_on();
   return {};

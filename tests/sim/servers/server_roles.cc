@@ -31,6 +31,8 @@ MonitorSettings head_settings(const Scenario& scenario, const HeadKeys& keys,
   settings.authentication = Authentication::required;
   settings.repair_after = scenario.repair_after;
   settings.replace_head_after = scenario.replace_head_after;
+  settings.unreachable_after = 10s;
+  settings.probe_log_after = 60s;
   settings.pack_after = 2s;
   settings.upload_lease = settings.history_retention = 20s;
   settings.head_keys = keys;
@@ -187,6 +189,7 @@ ServerRoles::Done ServerRoles::start_node(ClusterCard card, std::string token) {
   settings.capacity_bytes = scenario_.capacity_bytes();
   settings.reclaim_period = settings.reclaim_grace = 10s;
   settings.reuse_period = 20s;
+  settings.disk_trial_period = 20s;
   settings.join_token = std::move(token);
   settings.random_bytes = random_bytes_of(world_);
   settings.refused = [this](const Error& why) {

@@ -13,6 +13,18 @@ constexpr std::array kEpisodes = {
     change_address,  maintain,     exchange_server, join_at_used_address, change_keys,
     restore_archive, restore_vault};
 
+Result<void> stop_machines(Site& site, Users& users) {
+  site.tell("machines stop as the cluster allows");
+  std::vector<JudgedMachine> machines;
+  machines.reserve(site.members.size());
+  for (Machine* each : site.members) {
+    machines.push_back({each->disks().node_id(),
+                        [each] { return each->disks().head_files().has_keys; },
+                        [each] { each->power_off(); }});
+  }
+  return users.judge().try_promises(std::move(machines));
+}
+
 Result<void> live(Site& site, Users& users) {
   DFS_CHECK(found_cluster(site));
   DFS_CHECK(site.settle());
@@ -24,10 +36,12 @@ Result<void> live(Site& site, Users& users) {
     const bool needs_repair = i == 0 && site.scenario.is_nearly_full;
     DFS_CHECK((needs_repair ? stay_away : site.random.pick(kEpisodes))(site, users));
     DFS_CHECK(site.settle());
+    DFS_CHECK(users.judge().check_no_finding());
     DFS_CHECK(users.check_health_is_true());
     DFS_CHECK(users.check_changes_go_on());
   }
-  return users.check_files();
+  DFS_CHECK(users.check_files());
+  return stop_machines(site, users);
 }
 
 }  // namespace

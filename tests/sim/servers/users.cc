@@ -39,6 +39,21 @@ Task<void> Users::keep_writing() {
   is_working_ = false;
 }
 
+JudgedCluster Users::as_judged() {
+  const auto paths = [this] {
+    std::vector<std::string> all;
+    all.reserve(files_.size());
+    for (const auto& file : files_) all.push_back(file.first);
+    return all;
+  };
+  return {site_.world,
+          site_.findings,
+          std::bind_front(&Site::client, &site_),
+          paths,
+          [this] { return check_files(); },
+          site_.scenario.is_nearly_full};
+}
+
 void Users::work() {
   wants_work_ = true;
   if (!std::exchange(is_working_, true)) site_.users_client().scope().spawn(keep_writing());
