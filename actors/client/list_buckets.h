@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "actors/client/client.h"
+#include "messages/doors/bucket_lists.h"
 
 namespace dfs {
 
@@ -18,5 +19,12 @@ struct BucketQuery {
 Task<Result<ListReply>> list_buckets(Client& client, BucketQuery query);
 // As publicity_of() tells it; "unknown" if the heads do not describe the bucket to this user.
 Task<Result<std::string>> ask_publicity(Client& client, std::string root, std::string bucket);
+
+// One for each of `buckets`, which must outlive the flow. Older heads answer `unsupported`.
+Task<Result<std::vector<BucketFacts>>> facts_of_buckets(Client& client, std::string root,
+                                                        const std::vector<ListEntry>& buckets);
+// The same, but it asks older heads for the publicity of each bucket.
+Task<Result<std::vector<BucketFacts>>> facts_for_listing(Client& client, std::string root,
+                                                         const std::vector<ListEntry>& buckets);
 
 }  // namespace dfs

@@ -3,6 +3,7 @@
 
 #include "actors/monitor/buckets/key_files.h"
 #include "actors/monitor/mounts/operations.h"
+#include "messages/doors/bucket_lists.h"
 #include "messages/doors/bucket_owners.h"
 
 namespace dfs {
@@ -19,6 +20,8 @@ Result<KeyChanged> abort_upload(VersionedRows& rows, const AbortUpload& request)
 // Questions.
 Result<SetQuotaReply> set_bucket_quota(VersionedRows& rows, const SetBucketQuota& request);
 Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Requester& who);
+Result<BucketFactsList> describe_buckets(Rows& rows, const DescribeBuckets& request,
+                                         const Requester& who);
 Result<KeyView> open_key(Rows& rows, const ClusterView& cluster, const OpenKey& request,
                          const Requester& who, const Unwrap& unwrap);
 Result<KeyList> list_keys(Rows& rows, const ListKeys& request, const Requester& who);
