@@ -98,16 +98,23 @@ PoolChoices pool_choices(const ClusterStatus& status, const std::string& disk_cl
   return all;
 }
 
+PoolFreeSpace free_space_of(const ClusterStatus& status, const PoolView& pool) {
+  const Redundancy redundancy = pool.redundancy();
+  // With too few machines, the copies go to several nodes of one.
+  std::vector<uint64_t> rooms = free_rooms(status, pool.disk_class, true);
+  if (rooms.size() < redundancy.nodes()) rooms = free_rooms(status, pool.disk_class, false);
+  const size_t width = std::min<size_t>(redundancy.nodes(), rooms.size());
+  const uint64_t share = room_of_each_share(rooms, width);
+  const size_t of_content = redundancy.nodes_to_read();
+  return {share * width, width < of_content ? 0 : share * of_content};
+}
+
 SpaceForecast space_forecast(const ClusterStatus& status, const Trends& trends) {
   SpaceForecast forecast;
   if (!status.pools.empty()) {
-    const PoolView& pool = status.pools.front();
-    // With too few machines, the copies go to several nodes of one.
-    std::vector<uint64_t> rooms = free_rooms(status, pool.disk_class, true);
-    if (rooms.size() < pool.redundancy().nodes())
-      rooms = free_rooms(status, pool.disk_class, false);
-    const size_t width = std::min<size_t>(pool.redundancy().nodes(), rooms.size());
-    forecast.free_bytes = room_of_each_share(rooms, width) * width;
+    const PoolFreeSpace space = free_space_of(status, status.pools.front());
+    forecast.free_bytes = space.disk_bytes;
+    forecast.content_bytes = space.content_bytes;
   }
   const TrendPoints points = points_for_forecast(trends);
   double growth = 0;

@@ -32,12 +32,20 @@ struct PoolChoices {
 // An empty class means all disks.
 PoolChoices pool_choices(const ClusterStatus& status, const std::string& disk_class);
 
+// What a pool can still take.
+struct PoolFreeSpace {
+  uint64_t disk_bytes = 0;
+  uint64_t content_bytes = 0;  // what is left of them after copies or parity
+};
+PoolFreeSpace free_space_of(const ClusterStatus& status, const PoolView& pool);
+
 struct SpaceForecast {
-  uint64_t free_bytes = 0;    // that the default pool can still fill on the disks
-  int64_t basis_ms = 0;       // the growth is that of so much time; 0: too little is known
-  int64_t bytes_per_day = 0;  // negative if the used space shrinks
-  int64_t full_in_ms = -1;    // -1: not within ten years
-  DFS_FIELDS(free_bytes, basis_ms, bytes_per_day, full_in_ms)
+  uint64_t free_bytes = 0;     // that the default pool can still fill on the disks
+  int64_t basis_ms = 0;        // the growth is that of so much time; 0: too little is known
+  int64_t bytes_per_day = 0;   // negative if the used space shrinks
+  int64_t full_in_ms = -1;     // -1: not within ten years
+  uint64_t content_bytes = 0;  // that fit into `free_bytes`
+  DFS_FIELDS(free_bytes, basis_ms, bytes_per_day, full_in_ms, content_bytes)
 };
 
 // It continues the growth of the last seven days. It needs five minutes of them.

@@ -331,6 +331,7 @@ class Client : public Actor {
   // Of one storage node, asked directly.
   Task<Result<ScrubStatus>> control_scrub(NodeView node, ScrubAction action);
   Task<Result<NodeDisks>> control_disk(NodeView node, ControlDisk request);
+  Task<Result<DigestList>> digests(NodeView node, GetDigests request, Duration deadline);
 
   // Calls `heard` on the client's thread for each event that is published from now on.
   void listen(std::function<void(const Event&)> heard);

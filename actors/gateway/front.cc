@@ -96,6 +96,7 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   call.buckets_root = buckets_root_;
   call.sessions = &sessions_;
   call.heads = &heads_;
+  call.fsck = &fsck_;
   call.s3 = s3_;
   call.listening = &listening_;
   call.uploads = &uploads_;

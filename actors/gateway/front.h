@@ -10,6 +10,7 @@
 #include "actors/gateway/console.h"
 #include "actors/gateway/crew.h"
 #include "actors/gateway/dav/front.h"
+#include "actors/gateway/rest/fsck_run.h"
 #include "actors/gateway/rest/routes.h"
 
 namespace dfs::gateway {
@@ -46,6 +47,7 @@ class Front {
   TransferMemory uploads_{kUploadBytesMax};
   Downloads downloads_;
   dav::Front dav_;
+  FsckRun fsck_{bus_};  // it holds a session
   s3::Front* s3_ = nullptr;
   Listening listening_;
   bool closed_ = false;

@@ -10,6 +10,7 @@ import { furnish, rest_as } from "./furnish.mjs";
 import of_administrators from "./journeys_admin.mjs";
 import of_the_feed from "./journeys_feed.mjs";
 import of_files from "./journeys_files.mjs";
+import of_health from "./journeys_health.mjs";
 import of_large_folders from "./journeys_large.mjs";
 import of_looks from "./journeys_looks.mjs";
 import of_sharing from "./journeys_sharing.mjs";
@@ -36,7 +37,7 @@ try {
   world.api = await rest_as(desk.url, world.user);
   await furnish(world);
   for (const journey of [...of_files, ...of_uploads, ...of_sharing, ...of_administrators,
-    ...of_looks, ...of_the_feed, ...of_large_folders, ...of_troubles]) {
+    ...of_health, ...of_looks, ...of_the_feed, ...of_large_folders, ...of_troubles]) {
     const { name, needs } = journey;
     if (needs && !process.env[needs]) continue;
     // Some need troubles that a real server has only now and then.

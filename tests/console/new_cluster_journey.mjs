@@ -49,7 +49,7 @@ async function adds_two_machines(person) {
   await look_at(person, "invitation");
   console.log(line);
   await press(person, "Done");
-  await page.getByText("<b>two</b>").waitFor(slow);
+  await page.getByRole("heading", { name: "<b>two</b>" }).waitFor(slow);
   await page.getByRole("button", { name: "Remove: Head 3" }).waitFor(slow);
   await look_at(person, "machines");
   await press(person, "Overview", "link");
@@ -218,7 +218,7 @@ async function watches_the_cluster(person) {
   await press(person, "中文");
   await page.setViewportSize({ width: 375, height: 720 });
   await goes_around(person, "new-chinese", Object.fromEntries(["overview", "nodes", "pools",
-    "folders", "groups", "logins", "backup", "doctor", "audit"]
+    "folders", "groups", "logins", "settings", "checks", "backup", "doctor", "audit"]
     .map((name) => [name, `/cluster/${name}`])));
 }
 

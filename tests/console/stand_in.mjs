@@ -84,6 +84,9 @@ export class StandIn {
     const key = `${method} ${kind}`;
     const cookie = /zdfs=(\w+)/.exec(request.headers.cookie ?? "")?.[1];
     const user = this.sessions.get(cookie) ?? this.guest;
+    if (!this.cluster.health.led && key !== "GET health") {
+      throw new Refusal(503, "unavailable", "no head leads");
+    }
     if (key === "PUT files") return this.upload(request, path, user);
     const body = JSON.parse((await body_of(request)).toString() || "{}");
     if (key === "POST session") return this.log_in(body, response);
@@ -98,7 +101,8 @@ export class StandIn {
     if (key === "GET activity") return this.activity(query, user);
     if (key === "GET shared") return { entries: [], next: "", indexing: false };
     if (key === "GET files") return this.send(request, response, path, query, user);
-    return this.of_files(key, path, query, body, user) || this.of_cluster(key, path, body, user);
+    return this.of_files(key, path, query, body, user) ||
+      this.of_cluster(key, path, query, body, user);
   }
 
   check_csrf(request, user) {
@@ -236,9 +240,11 @@ export class StandIn {
       metadata: { heads: 3, synced_on: 2 } } };
   }
 
-  of_cluster(key, path, body, user) {
+  of_cluster(key, path, query, body, user) {
     if (!user.admin) throw new Refusal(403, "denied", "only administrators may do that");
     const { cluster } = this;
+    const act = cluster.health.acts(cluster.nodes(), query, body)[key + path.replace(/\/$/, "")];
+    if (act) return act();
     const [, node, action] = path.split("/");
     const acts = {
       "GET cluster": () => cluster.status(this.files),
@@ -247,7 +253,7 @@ export class StandIn {
       "GET trends": () => cluster.trends(),
       "GET tasks": () => ({ tasks: cluster.task_list() }),
       "GET locks": () => ({ locks: cluster.locks() }),
-      "GET buckets": () => ({ root: "/s3", next: "", buckets: cluster.buckets() }),
+      "GET buckets": () => cluster.buckets(query),
       "GET agents": () => ({ agents: cluster.agents() }),
       "GET users": () => ({ sign_up: true, users: this.users() }),
       "GET quotas": () => ({ quotas: [] }),

@@ -1,5 +1,7 @@
 // What administrators see, with numbers that move as those of a cluster with some load.
 
+import { Health } from "./stand_in_health.mjs";
+
 const gib = 2 ** 30;
 const mib = 2 ** 20;
 const racks = ["north", "north", "south", "south", "south"];
@@ -14,6 +16,8 @@ export class Cluster {
     ["drain/4", { state: 1, limit: 50 * mib, text: "node 4 hands over 11 groups" }],
     ["scrub/2", { state: 3, limit: 0, text: "goes on in 6 days" }],
   ]);
+  health = new Health();
+  more_buckets = 0;
   moved = new Map(); // node → bytes written and read so far
 
   node(node) {
@@ -55,6 +59,7 @@ export class Cluster {
       groups_healthy: 61, groups_degraded: 3, groups_down: 0, nodes: this.nodes(),
       may_fail: { machines: 0, by_heads: false, by_pools: ["default"], text: "no machine" },
       maintenance: { nodes: [], until_ms: 0, by: "" },
+      findings: this.health.findings, machines: this.health.machines(this.nodes()),
       heads: this.heads(), secure: true, applied: files.index };
   }
 
@@ -66,6 +71,7 @@ export class Cluster {
       bytes_written: 9 * gib * (1.1 + Math.sin(i / 9)), bytes_read: 5 * gib * (1 + Math.cos(i / 5)),
       requests: 4000 + (i % 7) * 900 })).filter((_, i) => i < 40 || i > 47);
     return { time_ms, step_ms, span_ms: 120 * step_ms, points, forecast: { free_bytes: 6000 * gib,
+      content_bytes: 3000 * gib,
       basis_ms: 7 * 86400000, bytes_per_day: 40 * gib, full_in_ms: 150 * 86400000 } };
   }
 
@@ -85,9 +91,16 @@ export class Cluster {
     this.tasks.set(id, task);
   }
 
-  buckets() {
-    return Object.entries({ backups: "no", logos: "objects", photos: "policy", website: "acl" })
-      .map(([name, publicity]) => ({ name, uid: 0, created_ms: Date.UTC(2026, 0), publicity }));
+  buckets({ after = "", prefix = "", limit = 1000 }) {
+    const use = { known: true, objects: 1200, bytes: 3 * gib, stored_bytes: 4 * gib };
+    const usual = { backups: "no", logos: "objects", photos: "policy", website: "acl" };
+    const all = Object.entries(usual)
+      .concat(Array.from({ length: this.more_buckets }, (_, i) => [`x-${100 + i}`, "no"]))
+      .filter(([name]) => name > after && name.startsWith(prefix))
+      .map(([name, publicity]) =>
+        ({ name, uid: 0, created_ms: Date.UTC(2026, 0), publicity, use }));
+    return { root: "/s3", buckets: all.slice(0, limit),
+      next: all.length > limit ? all[limit - 1].name : "" };
   }
 
   locks() {

@@ -136,6 +136,8 @@ ASKED_ELSEWHERE = {"post /api/v1/session", "put /api/v1/session", "delete /api/v
                    "post /api/v1/cluster/keys/check", "post /api/v1/settings/test-log-ins",
                    "post /api/v1/vault/kit", "put /api/v1/vault", "delete /api/v1/vault",
                    "post /api/v1/vault/resume", "get /api/v1/vault/files",
+                   "post /api/v1/health/mute", "post /api/v1/health/accept-loss",
+                   "post /api/v1/health/test-webhook",
                    "post /api/v1/vault/restores", "delete /api/v1/vault/restores/{number}"}
 SOON = {"expires_ms": int(time.time() * 1000) + 86_400_000}
 BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
@@ -159,6 +161,7 @@ BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
           "/api/v1/buckets/{bucket}/documents/{path}": element("CORSConfiguration", element(
               "CORSRule", AllowedOrigin="*", AllowedMethod="GET")),
           "/api/v1/invitations": {},
+          "/api/v1/fsck": {}, "/api/v1/nodes/{node}/scrub": {"action": "start"},
           "/api/v1/nodes/{node}/maintain": {"action": "ask", "force": True},
           "put /api/v1/pools/{pool}": {"replicas": 1},
           "/api/v1/placement/{path}": {"rule": "never"},

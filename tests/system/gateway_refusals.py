@@ -36,6 +36,11 @@ OF_ADMINISTRATORS = [
     ("PATCH", "settings", {"changes": [{"name": "oidc-label", "values": ["x"]}]}),
     ("POST", "settings/test-log-ins", {}), ("POST", "cluster/keys", None),
     ("POST", "cluster/backup", None), ("GET", "trends", None), ("GET", "doctor", None),
+    ("GET", "health", None), ("GET", "health/files", None), ("POST", "health/mute", {"id": "x"}),
+    ("POST", "health/accept-loss", {"files": 1}), ("GET", "jobs", None), ("GET", "fsck", None),
+    ("POST", "fsck", {}), ("DELETE", "fsck", None), ("POST", "nodes/1/scrub", {"action": "pause"}),
+    ("GET", "usage/pools", None), ("GET", "usage/users", None),
+    ("PUT", "users/robot", {"service": True}), ("POST", "keys", {"kind": "s3", "user": "admin"}),
     ("GET", "audit", None), ("POST", "vault/kit", {}), ("DELETE", "vault", None)]
 # Requests that would work for the owner of the bucket.
 BOX, VERSION = "buckets/box", "/version?key=out/file&version=null"

@@ -127,6 +127,16 @@ Task<Result<ScrubStatus>> Client::control_scrub(NodeView node, ScrubAction actio
   co_return std::move(answer.message);
 }
 
+Task<Result<DigestList>> Client::digests(NodeView node, GetDigests request, Duration deadline) {
+  DFS_AWAIT_OK(state_->take_pass());
+  CallOptions options;
+  options.deadline = deadline;
+  DFS_AWAIT_VALUE(Answer<GetDigests> answer,
+                  state_->calls.call<GetDigests>(node.endpoint, storage_address(node.node),
+                                                 std::move(request), std::move(options)));
+  co_return std::move(answer.message);
+}
+
 Task<Result<NodeDisks>> Client::control_disk(NodeView node, ControlDisk request) {
   DFS_AWAIT_OK(state_->take_pass());
   CallOptions options;

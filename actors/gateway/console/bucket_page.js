@@ -7,7 +7,7 @@ import { lifecycle_view } from "./bucket_lifecycle.js";
 import { cors_view, events_view } from "./bucket_rules.js";
 import { settings_view } from "./bucket_settings.js";
 import { objects_view } from "./bucket_versions.js";
-import { buckets_table, read_buckets } from "./buckets.js";
+import { buckets_list } from "./buckets.js";
 import { ask_for } from "./dialog.js";
 import { h } from "./dom.js";
 import { empty } from "./empty.js";
@@ -26,7 +26,7 @@ export function buckets_page(main, { place, session, signal }) {
   document.title = `${name || t("buckets")} · ZDFS`;
   if (!name) {
     main.append(h("div", { class: "top" }, h("h1", {}, t("buckets"))));
-    show_view(main, "buckets", still(() => own_buckets_view(session, signal)), signal);
+    show_view(main, "buckets", still((...given) => own_buckets_view(session, ...given)), signal);
     return;
   }
   const tab = Object.hasOwn(tabs, wanted) ? wanted : "settings";
@@ -40,15 +40,14 @@ export function buckets_page(main, { place, session, signal }) {
   }), signal);
 }
 
-async function own_buckets_view(session, signal) {
-  const { buckets } = await read_buckets(!session.admin, signal);
+async function own_buckets_view(session, signal, again) {
+  const list = await buckets_list(!session.admin, signal, again);
   return [
     h("div", { class: "tools" },
       h("button", { class: "primary", onclick: create_bucket }, icon("plus"), t("create_bucket")),
       !session.insecure && h("a", { class: "button", href: link_to("keys") }, icon("key"),
         t("own_keys"))),
-    buckets.length === 0 ? empty("bucket", t("no_buckets"), t("no_own_buckets_text"))
-      : buckets_table(buckets),
+    list ?? empty("bucket", t("no_buckets"), t("no_own_buckets_text")),
   ];
 }
 

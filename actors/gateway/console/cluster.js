@@ -3,6 +3,8 @@
 import { audit_view } from "./audit.js";
 import { backup_view } from "./backup.js";
 import { buckets_view } from "./buckets.js";
+import { checks_view } from "./checks.js";
+import { cluster_settings_view } from "./cluster_settings.js";
 import { doctor_view } from "./doctor.js";
 import { folders_view } from "./folder_storage.js";
 import { groups_view } from "./groups.js";
@@ -19,8 +21,8 @@ import { show_view, tab_bar } from "./views.js";
 
 const views = { overview: overview_view, nodes: nodes_view, pools: pools_view,
   folders: folders_view, buckets: buckets_view, users: users_view, groups: groups_view,
-  logins: log_ins_view, backup: backup_view, doctor: doctor_view, audit: audit_view,
-  tasks: tasks_view, locks: locks_view };
+  logins: log_ins_view, settings: cluster_settings_view, backup: backup_view, doctor: doctor_view,
+  checks: checks_view, audit: audit_view, tasks: tasks_view, locks: locks_view };
 const about_people = ["users", "groups", "logins"];
 const title_of = (name) => t(knows(`tab_${name}`) ? `tab_${name}` : name);
 

@@ -12,11 +12,11 @@ import { show_view } from "./views.js";
 
 const actions = { "in use": ["drain"], draining: ["undrain"], drained: ["undrain", "remove"] };
 
-export function show_disks(node) {
+export function show_disks(node, host) {
   const url = address(`nodes/${node}/disks`);
   const stop = new AbortController();
   const content = h("div", { class: "disks" });
-  open_dialog(`${t("disks")}: ${t("node_n", { node })}`, content,
+  open_dialog(`${t("disks")}: ${host}, ${t("node_n", { node })}`, content,
     { roomy: true, closed: () => stop.abort() });
   show_view(content, "disks", async (signal, again) => {
     const { disks } = await get(url, signal);

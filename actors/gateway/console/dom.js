@@ -43,6 +43,7 @@ export function renew(old, fresh) {
     old.replaceWith(fresh);
     return;
   }
+  if (old.nodeName === "DETAILS") fresh.open = old.open; // the person has chosen that
   for (const { name } of [...old.attributes]) {
     if (!fresh.hasAttribute(name)) old.removeAttribute(name);
   }

@@ -1,4 +1,4 @@
-// One's own keys for S3, and tokens.
+// One's own keys for S3, and tokens. #/keys/NAME shows an administrator those of another user.
 
 import { address, get, remove } from "./api.js";
 import { ask_to_destroy, tell } from "./dialog.js";
@@ -12,9 +12,12 @@ import { table } from "./table.js";
 import { t } from "./text.js";
 import { show_view, still } from "./views.js";
 
-export function keys_page(main, { session, signal }) {
-  document.title = `${t("own_keys")} · ZDFS`;
-  main.append(h("div", { class: "top" }, h("h1", {}, t("own_keys"))));
+export function keys_page(main, { place, session: own, signal }) {
+  const other = place.path.slice(1);
+  const session = other ? { ...own, other, home: "" } : own;
+  const title = other ? t("keys_of", { user: other }) : t("own_keys");
+  document.title = `${title} · ZDFS`;
+  main.append(h("div", { class: "top titled" }, h("h1", {}, title)));
   if (session.insecure) main.append(empty("key", t("insecure"), t("insecure_text")));
   else show_view(main, "keys", still((_, again) => keys_view(session, signal, again)), signal);
 }
@@ -22,7 +25,7 @@ export function keys_page(main, { session, signal }) {
 const name_of_key = (key) => key.label.trim() || key.access_key || key.id;
 
 async function keys_view(session, signal, again) {
-  const { keys, s3 } = await get(address("keys"), signal);
+  const { keys, s3 } = await get(address("keys", "", { user: session.other }), signal);
   const end = (key) => ask_to_destroy({ title: `${t("end_key")}: ${name_of_key(key)}`,
     text: t("end_key_text"), name: name_of_key(key), button: t("end_key"),
     send: () => remove(address(`keys/${key.id}`)) }).then(again);
@@ -46,6 +49,6 @@ async function keys_view(session, signal, again) {
         [t("actions"), (key) => h("button", { class: "quiet danger", onclick: () => end(key),
           "aria-label": `${t("end_key")}: ${name_of_key(key)}` }, t("end_key"))],
       ], keys.sort((a, b) => b.made_ms - a.made_ms), ({ id }) => id),
-    h("p", { class: "faint" }, t("keys_end_text")),
+    h("p", { class: "faint" }, t(session.other ? "their_keys_end_text" : "keys_end_text")),
   ];
 }

@@ -3,7 +3,13 @@
 import { buckets_page } from "./bucket_page.js";
 import { cluster_page } from "./cluster.js";
 import { set_up_folder } from "./folder_storage.js";
+import { outage_report, watch_health } from "./health_bar.js";
 import { keys_page } from "./keys.js";
+import { messages } from "./messages.js";
+import { health_messages } from "./messages_health.js";
 import { snapshots_page } from "./snapshots.js";
 
-export const parts = { buckets_page, cluster_page, keys_page, snapshots_page, set_up_folder };
+Object.assign(messages, health_messages);
+
+export const parts = { buckets_page, cluster_page, keys_page, snapshots_page, set_up_folder,
+  outage_report, watch_health };

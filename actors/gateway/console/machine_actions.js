@@ -45,11 +45,11 @@ const silent_agent_ms = 3000;
 export const ready_agents = ({ agents }) =>
   agents.filter((agent) => agent.silent_ms < silent_agent_ms);
 
-const title_of = (action, node) => `${t(action)}: ${t("node_n", { node })}`;
+const title_of = (action, node, host) => `${t(action)}: ${host}, ${t("node_n", { node })}`;
 
 // The cluster says no if the stop would cost data or the majority of the heads.
-export async function begin_maintenance(node) {
-  const begun = await ask_for({ title: title_of("maintain", node), text: t("maintain_text"),
+export async function begin_maintenance(node, host) {
+  const begun = await ask_for({ title: title_of("maintain", node, host), text: t("maintain_text"),
     button: t("maintain_begin"),
     fields: [field(t("maintain_lasts"),
       times("lasts", [30 * minute_ms, 2 * hour_ms, 8 * hour_ms, 24 * hour_ms, 168 * hour_ms])),
@@ -57,12 +57,13 @@ export async function begin_maintenance(node) {
     send: ({ lasts, force }) => post(address(`nodes/${node}/maintain`),
       { action: "begin", lasts_ms: Number(lasts), force: Boolean(force) }) });
   if (!begun) return;
-  await tell(title_of("maintain", node),
+  await tell(title_of("maintain", node, host),
     notice("good", t("maintain_begun", { time: moment(begun.until_ms) })),
     begun.warning && notice("weak", begun.warning));
 }
 
-export const end_maintenance = (node) => ask_for({ title: title_of("maintain_end", node),
+export const end_maintenance = (node, host) => ask_for({
+  title: title_of("maintain_end", node, host),
   text: t("maintain_end_text"), button: t("maintain_end"),
   fields: tick_field("force", t("maintain_end_force")),
   send: ({ force }) => post(address(`nodes/${node}/maintain`),
@@ -70,13 +71,15 @@ export const end_maintenance = (node) => ask_for({ title: title_of("maintain_end
 
 // action: "drain", "undrain" or "remove"
 export async function change_node({ node, host }, action) {
-  const question = { title: title_of(action, node), text: t(`${action}_text`, { node, host }),
+  const question = { title: title_of(action, node, host),
+    text: t(`${action}_text`, { node, host }),
     button: t(action), send: () => post(address(`nodes/${node}/${action}`)) };
   const done = await (action === "remove"
     ? ask_to_destroy({ ...question, name: `storage/${node}` }) : ask_for(question));
   if (done) toast(t(`${action}_done`, { node }));
 }
 
-export const remove_head = ({ head, endpoint }) => ask_to_destroy({
-  title: `${t("remove")}: ${t("head")} ${head}`, text: t("remove_head_text", { head, endpoint }),
+export const remove_head = ({ head, endpoint }, host) => ask_to_destroy({
+  title: `${t("remove")}: ${host}, ${t("head")} ${head}`,
+  text: t("remove_head_text", { head, endpoint }),
   name: `monitor/${head}`, button: t("remove"), send: () => remove(address(`heads/${head}`)) });

@@ -16,7 +16,7 @@ import { toast, toasts } from "./toast.js";
 import { activity_page } from "./activity.js";
 import { files_page } from "./files.js";
 import { links_page } from "./links.js";
-import { later_page } from "./load_later.js";
+import { later_page, later_parts } from "./load_later.js";
 import { shared_page } from "./shared.js";
 import { trash_page } from "./trash.js";
 import { start_visit } from "./visit.js";
@@ -30,6 +30,8 @@ let provider = { name: "", refusal: "" }; // of OpenID Connect
 let uploader = null; // whose uploads are in the queue
 let session = null;
 let shown = null; // the page on the screen: {place, update, leave}
+let watching = null; // ends the watch on the health
+let outage = null; // the report for an administrator, while no head leads
 
 async function start() {
   try {
@@ -41,15 +43,24 @@ async function start() {
     if (returned.session || found.logged_in) enter(returned.session ?? found.session);
     else welcome();
   } catch (refusal) {
-    const title = t(refusal.status === 503 ? "cluster_away" : "no_connection_title");
-    fill(document.body, h("main", { class: "empty whole", role: "alert" }, icon("alert"),
-      h("h1", {}, title), h("p", {}, refusal.message), h("p", {}, t("tries_again"))));
+    if (!outage) show_away(refusal);
+    outage = refusal.status === 503 ? await (await later_parts())?.outage_report() : null;
+    show_away(refusal);
     setTimeout(start, again_ms);
   }
 }
 
+function show_away({ status, message }) {
+  const title = h("h1", {}, t(status === 503 ? "cluster_away" : "no_connection_title"));
+  const patience = h("p", {}, t("tries_again"));
+  fill(document.body, outage ? h("main", { class: "rows" }, title, outage, patience)
+    : h("main", { class: "empty whole", role: "alert" }, icon("alert"), title, h("p", {}, message),
+      status === 503 && h("p", {}, t("cluster_away_advice")), patience));
+}
+
 function welcome() {
   leave();
+  watching?.abort();
   session = null;
   use_session(null, () => {});
   document.body.replaceChildren(door(enter, sign_up, provider), toasts());
@@ -73,10 +84,15 @@ function enter(found) {
 function draw() {
   leave();
   const main = h("main", { id: "main", tabindex: "-1" });
+  const health = h("div", { class: "health-bar", "aria-live": "polite" });
+  watching?.abort();
+  watching = new AbortController();
+  const { signal } = watching;
+  if (session.admin) later_parts().then((parts) => parts?.watch_health(health, signal));
   document.body.replaceChildren(
     frame(session, { redraw: draw, logged_out,
       renewed: (changed) => { enter(changed); toast(t("password_changed")); } }),
-    main, uploads_panel(), toasts());
+    health, main, uploads_panel(), toasts());
   show();
 }
 

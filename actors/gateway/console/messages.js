@@ -16,6 +16,9 @@ export const messages = {
   ...vault_messages,
   // Everywhere
   cluster_away: ["The storage is not available", "存储暂时不可用"],
+  cluster_away_advice: ["Administrators: nobody can log in until most heads run. Start the " +
+    "stopped machines. On a server, “dfsctl cluster status” tells which ones answer.",
+  "管理员：多数主节点运行后才能登录。请启动已停止的机器。在服务器上运行“dfsctl cluster status”可查看哪些机器有响应。"],
   cluster_away_text: ["The storage does not answer at the moment.",
     "存储暂时没有响应。"],
   save: ["Save", "保存"],

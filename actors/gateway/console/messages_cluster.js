@@ -32,7 +32,6 @@ export const cluster_messages = {
   limit_heads: ["the heads", "主节点"],
   limit_pool: ["the pool {pool}", "存储池 {pool}"],
   log: ["Log entry", "日志条目"],
-  maintained: ["Node {node} is in maintenance until {time}.", "节点 {node} 正在维护，直到 {time}。"],
   may_fail: ["{n} machine may fail now. Limited by: {limits}.|"
     + "{n} machines may fail now. Limited by: {limits}.", "当前可承受 {n} 台机器故障。受限于：{limits}。"],
   may_fail_none: ["No machine may fail now. Limited by: {limits}.", "当前不能承受任何机器故障。受限于：{limits}。"],
@@ -90,7 +89,6 @@ export const cluster_messages = {
   node_coming: ["The node is being started", "节点正在启动"],
   node_made: ["Node {node} has joined", "节点 {node} 已加入"],
   nodes: ["Nodes", "节点"],
-  nodes_n: ["{n} node|{n} nodes", "{n} 个节点"],
   nodes_up: ["are up", "在线"],
   queue: ["Queue", "队列"],
   rack: ["Rack {rack}", "机架 {rack}"],

@@ -13,9 +13,9 @@ const names = {
   person: ["", "user", "admin"],
 };
 const looks = {
-  good: "ok up leader follower running done granted drained in_use",
-  weak: "degraded draining paused waiting learner candidate unknown locked full maintained",
-  bad: "unavailable down out failed disk_failed",
+  good: "ok up leader follower running done granted drained in_use answering",
+  weak: "degraded draining paused waiting learner candidate unknown locked full maintained slow",
+  bad: "unavailable down out failed disk_failed silent hanging lost unreadable",
 };
 const look_of = new Map(Object.entries(looks).flatMap(([look, states]) =>
   states.split(" ").map((state) => [state, look])));

@@ -1,7 +1,6 @@
 // Makes a key for S3 or a token, and shows its secret once, with settings for programs.
 
-import { address, post } from "./api.js";
-import { read_buckets } from "./buckets.js";
+import { address, get, post } from "./api.js";
 import { copy_block } from "./copy_field.js";
 import { ask_for, field, select, tell, text_field } from "./dialog.js";
 import { h } from "./dom.js";
@@ -15,12 +14,16 @@ const day_ms = 86400000;
 export const s3_remark = ({ url, guessed }) => (!url ? notice("weak", t("s3_unknown"))
   : guessed && notice("weak", t("s3_guessed", { url })));
 
-const order_of = (kind, { label, read_only, days, below }) => ({ kind, label, below,
-  read_only: Boolean(read_only), lasts_ms: Number(days) * day_ms });
+const order_of = (kind, { other }, { label, read_only, days, below }) => ({ kind, label, below,
+  user: other, read_only: Boolean(read_only), lasts_ms: Number(days) * day_ms });
 
-// `bucket` is chosen at first.
+// `bucket` is chosen at first. The choice has the first page of the buckets besides.
 export async function make_s3_key(session, bucket = "") {
-  const { root, buckets } = await read_buckets(!session.admin).catch(() => ({ buckets: [] }));
+  const { root, buckets } = await get(address("buckets", "", { own: session.admin ? "" : 1 }))
+    .catch(() => ({ buckets: [] }));
+  if (root && bucket && buckets.every(({ name }) => name !== bucket)) {
+    buckets.push({ name: bucket });
+  }
   const places = buckets.map(({ name }) => [join(root, name), name]);
   const made = await ask_for({ title: t("make_s3_key"), button: t("make"), fields: [
     with_hint(text_field("label", t("key_label")), t("key_label_text")),
@@ -30,7 +33,7 @@ export async function make_s3_key(session, bucket = "") {
     number_field("days", t("key_days"), { min: 1, max: 365, placeholder: t("no_end") }),
     h("details", {}, h("summary", {}, t("key_policy")),
       with_hint(area_field("policy", t("policy")), t("key_policy_text")))],
-  send: (fields) => post(address("keys"), { ...order_of("s3", fields),
+  send: (fields) => post(address("keys"), { ...order_of("s3", session, fields),
     policy: fields.policy.trim(), bucket: buckets[0]?.name ?? "" }) });
   if (!made) return;
   await tell(t("key_made"), notice("weak", t("secret_once")),
@@ -47,7 +50,7 @@ export async function make_token(session) {
       tick_field("read_only", t("key_read_only")),
       number_field("days", t("key_days"), { min: 1, max: 365, value: 30, required: true })],
     send: (fields) => post(address("keys"),
-      order_of("token", { ...fields, below: fields.below.replace(/(?<=.)\/+$/, "") })) });
+      order_of("token", session, { ...fields, below: fields.below.replace(/(?<=.)\/+$/, "") })) });
   if (!made) return;
   await tell(t("token_made"), notice("weak", t("secret_once")),
     copy_block(made.secret, t("key_token")), client_settings(made.clients));

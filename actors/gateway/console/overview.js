@@ -2,9 +2,11 @@
 
 import { address, get } from "./api.js";
 import { h, svg } from "./dom.js";
+import { is_loud } from "./findings.js";
 import { first_steps } from "./first_steps.js";
 import { bytes, duration, moment, number, percent } from "./format.js";
 import { icon } from "./icons.js";
+import { machine_name, machines_of } from "./machines.js";
 import { name_in, pill } from "./names.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
@@ -19,10 +21,10 @@ export async function overview_view(signal, again) {
   return [
     answers(status, trends),
     await first_steps(status, signal, again),
-    h("section", { class: "tiles" }, tiles(status)),
+    h("section", { class: "tiles" }, tiles(status, trends)),
     trends_section(trends, again),
     groups(status),
-    heads_section(status.heads),
+    heads_section(status),
   ];
 }
 
@@ -33,13 +35,24 @@ function answers(status, trends) {
   const { machines, text } = status.may_fail ?? {};
   const { nodes = [], until_ms } = status.maintenance ?? {};
   return h("section", { class: "health charts" },
-    answer("ask_well", health_looks[status.health], t(`health_${status.health}`),
-      status.reason || t("health_ok_text"), ...status.warnings ?? []),
+    answer("ask_well", ...how_well(status)),
     !text ? answer("ask_fail", "", t("full_unknown"))
       : answer("ask_fail", machines ? "good" : "weak",
         machines ? t("machines_n", { n: machines }) : t("machines_none"), may_fail(status.may_fail),
-        nodes.length > 0 && t("maintained", { node: nodes.join(", "), time: moment(until_ms) })),
+        nodes.length > 0 && t("machine_maintained", { time: moment(until_ms),
+          name: machine_name(status, "nodes", nodes[0]) })),
     answer("ask_full", ...when_full(trends)));
+}
+
+// [look, answer, reason]. The findings stand above the page.
+function how_well({ health, findings = [] }) {
+  const n = findings.filter(is_loud).length;
+  const text = n > 0 ? t("findings_above", { n }) : health === "ok" && t("health_ok_text");
+  if (findings.some(({ severity }) => severity === "critical")) {
+    return ["bad", t("health_critical"), text];
+  }
+  if (health === "ok" && n > 0) return ["weak", t("health_warned"), text];
+  return [health_looks[health], t(`health_${health}`), text];
 }
 
 function may_fail({ machines, by_heads, by_pools }) {
@@ -48,19 +61,22 @@ function may_fail({ machines, by_heads, by_pools }) {
   return t(machines ? "may_fail" : "may_fail_none", { n: machines, limits });
 }
 
-function tiles(status) {
+function tiles(status, { forecast }) {
   const sum = (of) => status.nodes.reduce((total, node) => total + of(node), 0);
   const used = sum(({ heartbeat }) => heartbeat.used_bytes);
   const total = sum(({ view, heartbeat }) => heartbeat.total_bytes || view.total_bytes);
-  const up = status.nodes.filter(({ view }) => name_in("node", view.state) === "up").length;
+  const machines = machines_of(status);
+  const up = machines.filter((machine) => machine.answers).length;
   const pool = status.pools?.[0];
   const tile = (title, value, text, more) => h("div", { class: "tile" }, h("span", {}, title),
     h("b", {}, value), h("small", {}, text), more);
   return [
-    tile(t("space"), bytes(used), t("of_space", { total: bytes(total) }), space_bar(used, total)),
-    tile(t("nodes"), `${up} / ${status.nodes.length}`, t("nodes_up")),
+    forecast && tile(t("free_space"), bytes(forecast.content_bytes), t("free_space_text")),
+    tile(t("disks_used"), bytes(used), t("of_space", { total: bytes(total) }),
+      space_bar(used, total)),
+    tile(t("tab_nodes"), `${up} / ${machines.length}`, t("nodes_up")),
     tile(t("files"), number(status.files), t("folders", { n: status.directories })),
-    pool && tile(t("copies"), pool.replicas, t("copies_mean", { n: pool.replicas - 1 })),
+    pool && tile(t("copies"), pool.replicas, t("copies_asked")),
     status.archive?.kept && tile(t("archive"),
       status.archive.age_ms ? duration(status.archive.age_ms) : t("archive_current"),
       t("archive_means", { n: status.archive.nodes.length })),
@@ -89,16 +105,17 @@ function groups(status) {
 }
 
 // `more`: further columns.
-export const heads_section = ({ heads, from }, ...more) => h("section", {}, h("h2", {}, t("heads")),
+export const heads_section = (status, ...more) => h("section", {}, h("h2", {}, t("heads")),
   table(t("heads"), [
-    [t("head"), ({ head }) => h("b", {}, head)],
+    [t("host"), ({ head }) => h("b", {}, machine_name(status, "heads", head))],
+    [t("head"), ({ head }) => head],
     [t("role"), ({ role }) => pill(name_in("role", role))],
     [t("term"), ({ term }) => term || "–"],
     [t("log"), ({ commit }) => (commit ? number(commit) : "–")],
     [t("lag"), ({ lag }) => number(lag)],
-    [t("heard"), (head) => heard(head, from)],
+    [t("heard"), (head) => heard(head, status.heads.from)],
     [t("at"), ({ endpoint }) => h("span", { class: "faint" }, endpoint.split("#")[0])],
-    ...more], heads, ({ head }) => head));
+    ...more], status.heads.heads, ({ head }) => head));
 
 const heard = (head, from) => (head.head === from ? t("answers")
   : head.silent_ms >= 4294967295 ? t("never") : t("ago", { time: duration(head.silent_ms) }));

@@ -3,15 +3,22 @@
 import { address, get, patch, post } from "./api.js";
 import { ask_for, field } from "./dialog.js";
 import { h } from "./dom.js";
+import { bytes } from "./format.js";
 import { icon } from "./icons.js";
 import { create_pool } from "./new_pool.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
+import { seldom } from "./views.js";
 
 const copies_max = 3;
 
 export async function pools_view(signal, again) {
   const { pools } = await get(address("cluster"), signal);
+  const usage = seldom(address("usage/pools"), signal, again);
+  const size = (key) => ({ name }) => {
+    const own = usage?.pools.find(({ pool }) => pool === name);
+    return own ? bytes(own[key]) : "–";
+  };
   const button = (key, run, pool) => h("button", { "aria-label": `${t(key)}: ${pool.name}`,
     onclick: () => run(pool, again) }, t(key));
   const tools = h("div", { class: "tools" }, h("button", { class: "primary",
@@ -20,6 +27,9 @@ export async function pools_view(signal, again) {
     [t("pool"), (pool) => [h("b", {}, pool.name), " ",
       pool.encrypted && h("span", { class: "pill good" }, t("encrypted")),
       pool.retired && h("span", { class: "pill" }, t("pool_retired"))]],
+    [t("pool_content"), size("content_bytes")],
+    [t("pool_on_disks"), size("disk_bytes")],
+    [t("free_space"), size("free_bytes")],
     [t("copies"), ({ replicas, code }) => code?.data
       ? [`${code.data}+${code.parity} `, h("small", {}, t("code_means", { n: code.parity }))]
       : [replicas, " ", h("small", {}, t("copies_mean", { n: replicas - 1 }))]],
@@ -28,7 +38,9 @@ export async function pools_view(signal, again) {
     [t("groups_word"), (pool) => pool.groups],
     [t("actions"), (pool) => h("div", { class: "row-actions" }, button("change", change, pool),
       pool !== pools[0] && !pool.retired && button("retire", retire, pool))],
-  ], pools, (pool) => `${pool.name} ${pool.replicas} ${pool.min_copies}`)];
+  ], pools, (pool) => `${pool.name} ${pool.replicas} ${pool.min_copies}`),
+  h("p", { class: "faint" }, t("pool_use_text"),
+    usage?.silent.length > 0 && ` ${t("pool_use_silent")}`)];
 }
 
 const retire = ({ name }, again) => ask_for({ title: `${t("retire")}: ${name}`,

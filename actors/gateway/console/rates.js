@@ -40,4 +40,3 @@ class Rates {
 }
 
 export const rates = new Rates();
-export const chart_points = points_max;

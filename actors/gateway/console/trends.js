@@ -28,9 +28,9 @@ export async function read_trends(signal) {
 // [look, answer, reason]
 export function when_full({ forecast }) {
   if (!forecast) return ["", t("full_unknown"), ""];
-  const { free_bytes, basis_ms, bytes_per_day, full_in_ms } = forecast;
-  const values = { free: bytes(free_bytes), time: duration(basis_ms),
-    growth: bytes(bytes_per_day) };
+  const { free_bytes, content_bytes, basis_ms, bytes_per_day, full_in_ms } = forecast;
+  const values = { free: bytes(content_bytes), time: duration(basis_ms),
+    growth: bytes((bytes_per_day * content_bytes) / free_bytes) };
   if (free_bytes === 0) return ["bad", t("full_now"), t("full_now_text")];
   if (basis_ms === 0) return ["", t("full_unknown"), t("full_unknown_text", values)];
   if (full_in_ms < 0) {

@@ -5,6 +5,7 @@ import { ask_for, ask_to_destroy, field, select, text_field } from "./dialog.js"
 import { h } from "./dom.js";
 import { items_of } from "./forms.js";
 import { name_in } from "./names.js";
+import { go } from "./router.js";
 import { t } from "./text.js";
 
 const gib = 2 ** 30;
@@ -17,6 +18,13 @@ export const add_user = () => ask_for({ title: t("add_user"), text: t("add_user_
   fields: [text_field("user", t("user_name")), text_field("password", t("first_password")),
     role_field("user")],
   send: ({ user, password, role }) => put(url_of(user), { password, role }) });
+
+export async function add_service_user() {
+  const added = await ask_for({ title: t("add_service_user"), text: t("add_service_user_text"),
+    button: t("make"), fields: [text_field("user", t("user_name")), role_field("user")],
+    send: ({ user, role }) => put(url_of(user), { role, service: true }) });
+  if (added) go("keys", `/${added.user.user}`);
+}
 
 export function turn_sign_up(open) {
   const key = open ? "open_sign_up" : "close_sign_up";
@@ -39,6 +47,7 @@ export function actions_on_user(person, quota, changed) {
         h("input", { name: "groups", value: group_names.join(", ") }))],
       send: (fields) => patch(url_of(user), { role: fields.role, set_groups: true,
         group_names: items_of(fields.groups) }) }),
+    { text: t("own_keys"), icon: "key", run: () => go("keys", `/${user}`) },
     action("rename_user", "edit", { text: t("rename_user_text"),
       fields: text_field("name", t("user_name"), user),
       send: ({ name }) => name !== user && patch(url_of(user), { name }) }),

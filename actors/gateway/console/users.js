@@ -8,20 +8,23 @@ import { menu_button } from "./menu.js";
 import { name_in, pill } from "./names.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
-import { actions_on_user, add_user, turn_sign_up } from "./user_actions.js";
+import { actions_on_user, add_service_user, add_user, turn_sign_up } from "./user_actions.js";
 import { import_users } from "./user_import.js";
-import { pager, page_start } from "./views.js";
+import { pager, page_start, seldom } from "./views.js";
 
 export async function users_view(signal, again) {
   const [{ users, more, sign_up, outside = [] }, { quotas }] = await Promise.all(
     [get(address("users", "", { after: page_start(signal) }), signal),
       get(address("quotas"), signal)]);
+  const usage = seldom(address("usage/users", "", { after: page_start(signal) }), signal, again);
+  const uses = new Map(usage?.users.map((each) => [each.uid, each]));
   const has_left = ({ user }) => outside.some((each) => each.user === user && each.left);
   const quota_of = ({ uid }) => quotas.find((quota) => !quota.path && quota.uid === uid);
   return [
     h("div", { class: "tools" },
       h("button", { class: "primary", onclick: () => add_user().then(again) }, icon("plus"),
         t("add_user")),
+      h("button", { onclick: add_service_user }, t("add_service_user")),
       h("button", { onclick: () => import_users().then(again) }, t("import_users")),
       h("button", { onclick: () => turn_sign_up(!sign_up).then(again) },
         t(sign_up ? "close_sign_up" : "open_sign_up"))),
@@ -32,6 +35,7 @@ export async function users_view(signal, again) {
       [t("role"), (user) => t(`is_${name_in("person", user.role)}`)],
       [t("user_number"), (user) => user.uid],
       [t("groups_word"), (user) => (user.group_names ?? user.groups).join(", ") || "–"],
+      [t("user_uses"), ({ uid }) => use_text(uses.get(uid))],
       [t("quota"), (user) => quota_text(quota_of(user))],
       [t("sessions"), (user) => user.sessions],
       [t("last_login"), (user) => moment(user.login_ms)],
@@ -43,6 +47,10 @@ export async function users_view(signal, again) {
     pager(signal, more && users.at(-1).user, again),
   ];
 }
+
+const use_text = (use) => (!use ? "–" : [bytes(use.home_bytes + use.bucket_bytes),
+  use.buckets > 0 && h("div", { class: "faint" },
+    t("user_buckets", { size: bytes(use.bucket_bytes), n: use.buckets }))]);
 
 export function quota_text(quota) {
   if (!quota) return "–";

@@ -1,10 +1,12 @@
 // A page with tabs. Each tab shows one view.
 
+import { get } from "./api.js";
 import { fill, h, repeat } from "./dom.js";
 import { icon } from "./icons.js";
 import { t } from "./text.js";
 
 const look_ms = 2000;
+const seldom_ms = 20000;
 
 // A view is `async (signal, again) => elements`. It is drawn every two seconds, and when it calls
 // `again`. A view with a form in it, or with costly requests, is `still`: only `again` redraws it.
@@ -55,6 +57,7 @@ function keep_focus(box, change) {
 // For a list that comes in pages. Each visit of a view has its own `signal`, and so its own place.
 const starts = new WeakMap(); // signal → the `after` of each page up to the shown one
 export const page_start = (signal) => starts.get(signal)?.at(-1) ?? "";
+export const to_first_page = (signal) => starts.delete(signal);
 
 // `next` is the `after` of the next page, if there is one.
 export function pager(signal, next, again) {
@@ -66,4 +69,20 @@ export function pager(signal, next, again) {
   return (next || before.length > 0) && h("div", { class: "choices" },
     before.length > 0 && button("page_before", before.slice(0, -1)),
     next && button("page_after", [...before, next]));
+}
+
+// For numbers that cost more than the rest of a view. It gives the last answer to `url` at once, or
+// undefined, and calls `again` when a newer one has come.
+const slow_answers = new WeakMap(); // signal → {url, due_ms, answer}
+export function seldom(url, signal, again) {
+  if (slow_answers.get(signal)?.url !== url) slow_answers.set(signal, { url, due_ms: 0 });
+  const known = slow_answers.get(signal);
+  if (performance.now() >= known.due_ms) {
+    known.due_ms = Infinity;
+    get(url, signal).catch(() => undefined).then((answer) => {
+      Object.assign(known, { answer, due_ms: performance.now() + seldom_ms });
+      if (!signal.aborted) again();
+    });
+  }
+  return known.answer;
 }

@@ -124,7 +124,9 @@ struct ImportView {
 
 struct SettingsView {
   std::vector<SettingState> settings;
-  DFS_FIELDS(settings)
+  std::vector<std::string> lists = {};  // the settings that take several values
+  std::vector<std::string> named = {};  // those whose values are NAME=VALUE
+  DFS_FIELDS(settings, lists, named)
 };
 struct SettingsOrder {
   std::vector<SettingChange> changes;

@@ -104,14 +104,19 @@ Answered drop_bucket(Call call) {
 }
 
 Answered show_buckets(Call call) {
-  BucketQuery query{.root = call.buckets_root, .after = call.request->parameter("after")};
+  const HttpRequest& request = *call.request;
+  DFS_CO_VALUE(const uint64_t limit, number_of(request, "limit", kListEntriesMax, kListEntriesMax));
+  if (limit == 0) co_return Error{Code::invalid, "limit is at least 1"};
+  BucketQuery query{call.buckets_root, request.parameter("prefix"), request.parameter("after"),
+                    limit};
   if (call.request->flag("own")) query.owner = call.session->uid;
   DFS_AWAIT_VALUE(const ListReply page, list_buckets(call.client(), query));
   BucketsView view{query.root, {}, page.more ? page.entries.back().name : ""};
-  for (const ListEntry& entry : page.entries) {
-    DFS_AWAIT_VALUE(std::string publicity, ask_publicity(call.client(), query.root, entry.name));
+  DFS_AWAIT_VALUE(const auto facts, facts_for_listing(call.client(), query.root, page.entries));
+  for (size_t i = 0; i < facts.size(); ++i) {
+    const ListEntry& entry = page.entries[i];
     view.buckets.push_back(
-        {entry.name, entry.info.uid, entry.info.created_ms, std::move(publicity)});
+        {entry.name, entry.info.uid, entry.info.created_ms, facts[i].publicity, "", facts[i].use});
   }
   OwnerNames names = call.session->owner_names();
   for (const ListedBucket& entry : view.buckets) names.want_user(entry.uid);

@@ -3,8 +3,11 @@
 #include <charconv>
 
 #include "actors/client/agent_choice.h"
+#include "actors/client/ask.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/health_views.h"
 #include "actors/gateway/rest/views.h"
+#include "messages/cluster/jobs.h"
 #include "messages/crypto/join_token.h"
 
 namespace dfs::gateway {
@@ -43,6 +46,17 @@ Answered list_heads(Call call) {
 
 Answered list_tasks(Call call) {
   co_return answer_of(DFS_AWAIT(call.client().tasks()));
+}
+
+Answered list_jobs(Call call) {
+  const ListTasks request{true};
+  DFS_AWAIT_VALUE(const TaskList all, ask_monitor(call.client(), request));
+  JobsView view;
+  for (const TaskView& task : all.tasks) {
+    const JobKind* const kind = job::named(task.id);
+    if (kind != nullptr) view.jobs.push_back({task, kind->purpose, kind->moves_bytes});
+  }
+  co_return json_response(view);
 }
 
 Answered list_agents(Call call) {

@@ -136,4 +136,13 @@ Result<Moment> moment_of(const HttpRequest& request) {
   return moment;
 }
 
+Task<Result<ClusterStatus>> admit_administrator(Call call) {
+  DFS_AWAIT_VALUE(ClusterStatus status, call.client().status());
+  const std::string& method = call.request->method;
+  if (call.session->read_only && method != "GET" && method != "HEAD") {
+    co_return Error{Code::denied, "this token may only read; use another one"};
+  }
+  co_return status;
+}
+
 }  // namespace dfs::gateway

@@ -19,6 +19,7 @@ namespace dfs::gateway {
 namespace s3 {
 class Front;
 }  // namespace s3
+class FsckRun;
 
 // Locks that others hold are waited for as long as a person would.
 LockOptions lock_options();
@@ -33,6 +34,7 @@ struct Call {
   LockOptions lock = lock_options();
   Sessions* sessions = nullptr;
   HeadsLink* heads = nullptr;
+  FsckRun* fsck = nullptr;
   s3::Front* s3 = nullptr;
   const Listening* listening = nullptr;
   TransferMemory* uploads = nullptr;
@@ -89,6 +91,10 @@ Result<uint64_t> number_in(const std::string& text, std::string_view what, uint6
 // A number in the query, within the limits.
 Result<uint64_t> number_of(const HttpRequest& request, std::string_view name, uint64_t otherwise,
                            uint64_t max);
+
+// For work whose rights the heads do not judge. They tell the status only to an administrator of
+// the whole cluster. A token that only reads may send only GET and HEAD.
+Task<Result<ClusterStatus>> admit_administrator(Call call);
 
 S3Address s3_address_of(const Call& call);
 
@@ -206,6 +212,21 @@ Answered test_log_ins(Call call);
 Answered download_cluster_keys(Call call);
 Answered check_cluster_keys(Call call);
 Answered download_backup(Call call);
+
+// its health, its checks and its use
+Answered show_health(Call call);
+Answered mute_finding(Call call);
+Answered show_troubled_files(Call call);
+Answered accept_lost_files(Call call);
+Answered test_health_webhook(Call call);
+Answered show_fsck(Call call);
+Answered start_fsck(Call call);
+Answered stop_fsck(Call call);
+Answered show_scrub(Call call);
+Answered control_scrub(Call call);
+Answered list_jobs(Call call);
+Answered show_pool_usage(Call call);
+Answered show_user_usage(Call call);
 
 // restore_handlers.cc
 Answered list_vault_files(Call call);

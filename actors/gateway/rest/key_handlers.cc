@@ -1,4 +1,4 @@
-// A user's own keys for S3, and tokens. Only the answer that makes one has its secret.
+// A user's keys for S3, and tokens. Only the answer that makes one has its secret.
 #include "actors/client/access_keys.h"
 #include "actors/client/ask.h"
 #include "actors/gateway/rest/handlers.h"
@@ -24,6 +24,7 @@ Answered make_s3_key(Call call, KeyOrder order) {
   DFS_CO_CHECK(s3::check_key_policy(order.policy));
   const AddAccessKey request{.access_key = "ZDFS" + to_hex(secure_random(8)),
                              .secret = {to_hex(secure_random(20))},
+                             .user = order.user,
                              .label = order.label,
                              .below = order.below,
                              .read_only = order.read_only,
@@ -45,7 +46,7 @@ Answered make_s3_key(Call call, KeyOrder order) {
 }
 
 Answered make_service_token(Call call, KeyOrder order) {
-  const AddServiceToken request{"", order.label, order.below, order.read_only,
+  const AddServiceToken request{order.user, order.label, order.below, order.read_only,
                                 order.lasts_ms == 0 ? 30 * kDayMs : order.lasts_ms};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
   const DescribeCluster where;
@@ -67,7 +68,9 @@ S3Address s3_address_of(const Call& call) {
 
 Answered list_own_keys(Call call) {
   OwnKeysView view{{}, s3_address_of(call)};
-  ListSessions request;
+  ListSessions request{call.request->parameter("user")};
+  const char* const why = request.user.empty() ? nullptr : bad_any_user(request.user);
+  if (why != nullptr) co_return Error{Code::invalid, why};
   for (bool more = true; more;) {
     DFS_AWAIT_VALUE(const SessionList page, call.client().sessions(request));
     for (const dfs::SessionView& each : page.sessions) {

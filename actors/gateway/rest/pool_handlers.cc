@@ -1,6 +1,7 @@
 // New pools, and which folders use them. The heads judge who may ask.
 #include "actors/client/ask.h"
 #include "actors/client/maintenance.h"
+#include "actors/client/usage.h"
 #include "actors/gateway/rest/admin_views.h"
 #include "actors/gateway/rest/handlers.h"
 #include "messages/path_text.h"
@@ -11,6 +12,10 @@ Answered list_pool_choices(Call call) {
   DFS_AWAIT_VALUE(const ClusterStatus status, call.client().status());
   const std::string disk_class = call.request->parameter("disk_class");
   co_return json_response(pool_choices(status, disk_class == kAnyClass ? "" : disk_class));
+}
+
+Answered show_pool_usage(Call call) {
+  co_return answer_of(DFS_AWAIT(usage_of_pools(call.client())));
 }
 
 Answered create_pool(Call call) {

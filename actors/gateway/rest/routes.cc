@@ -2,11 +2,15 @@
 
 #include <array>
 
+#include "actors/client/usage.h"
 #include "actors/gateway/rest/admin_views.h"
+#include "actors/gateway/rest/fsck_run.h"
+#include "actors/gateway/rest/health_views.h"
 #include "actors/gateway/rest/restore_views.h"
 #include "actors/gateway/rest/team_views.h"
 #include "messages/cluster/servers.h"
 #include "messages/cluster/space.h"
+#include "messages/cluster/troubled_files.h"
 #include "messages/doors/activity.h"
 
 namespace dfs::gateway {
@@ -146,8 +150,9 @@ constexpr std::array kRoutes = {
           "give a folder a schedule of snapshots, or end it", "", schema_of<ScheduleOrder>,
           schema_of<SnapshotScheduled>},
 
-    Route{"GET", "/api/v1/keys", DFS_NAMED(list_own_keys), "one's own S3 keys and tokens", "",
-          nullptr, schema_of<OwnKeysView>},
+    Route{"GET", "/api/v1/keys", DFS_NAMED(list_own_keys),
+          "one's own S3 keys and tokens; for administrators, those of any user", "user", nullptr,
+          schema_of<OwnKeysView>},
     Route{"POST", "/api/v1/keys", DFS_NAMED(make_own_key),
           "make an S3 key or a token, and get settings for clients", "", schema_of<KeyOrder>,
           schema_of<NewKeyView>, "", "201"},
@@ -208,7 +213,8 @@ constexpr std::array kRoutes = {
     Route{"GET", "/api/v1/locks", DFS_NAMED(list_locks), "who holds what, and who waits", "after",
           nullptr, schema_of<LockList>},
     Route{"GET", "/api/v1/buckets", DFS_NAMED(show_buckets),
-          "the buckets of S3, and which are public", "after own", nullptr, schema_of<BucketsView>},
+          "a page of the buckets of S3, what they use, and which are public",
+          "after own prefix limit", nullptr, schema_of<BucketsView>},
     Route{"GET", "/api/v1/agents", DFS_NAMED(list_agents), "who could start storage nodes", "",
           nullptr, schema_of<AgentList>},
     Route{"GET", "/api/v1/users", DFS_NAMED(list_users),
@@ -216,8 +222,9 @@ constexpr std::array kRoutes = {
           schema_of<UserList>},
     Route{"GET", "/api/v1/user-names", DFS_NAMED(name_users), "the names of these users and groups",
           "uids gids", nullptr, schema_of<UserNames>},
-    Route{"PUT", "/api/v1/users/{user}", DFS_NAMED(add_user), "add a user with a home", "",
-          schema_of<UserOrder>, schema_of<UserReply>, "", "201"},
+    Route{"PUT", "/api/v1/users/{user}", DFS_NAMED(add_user),
+          "add a user with a home, or a service user", "", schema_of<UserOrder>,
+          schema_of<UserReply>, "", "201"},
     Route{"PATCH", "/api/v1/users/{user}", DFS_NAMED(change_user),
           "change or rename a user, and end their sessions", "", schema_of<UserOrder>,
           schema_of<UserReply>},
@@ -318,6 +325,40 @@ constexpr std::array kRoutes = {
     Route{"GET", "/api/v1/audit", DFS_NAMED(show_audit),
           "who logged in, was refused, and changed rights; the newest first",
           "since_ms until_ms user limit", nullptr, schema_of<AuditView>},
+
+    Route{"GET", "/api/v1/health", DFS_NAMED(show_health),
+          "the findings and the machines, also without a majority of the heads", "", nullptr,
+          schema_of<HealthView>},
+    Route{"POST", "/api/v1/health/mute", DFS_NAMED(mute_finding),
+          "mute a finding for a time, or end that", "", schema_of<MuteFinding>,
+          schema_of<FindingMuted>},
+    Route{"GET", "/api/v1/health/files", DFS_NAMED(show_troubled_files),
+          "a page of the files that cannot be read, or are lost", "after limit", nullptr,
+          schema_of<TroubledFileList>},
+    Route{"POST", "/api/v1/health/accept-loss", DFS_NAMED(accept_lost_files),
+          "take the lost files out of the health", "", schema_of<AcceptLoss>,
+          schema_of<LossAccepted>},
+    Route{"POST", "/api/v1/health/test-webhook", DFS_NAMED(test_health_webhook),
+          "have the leader call the webhook of the health once", "", nullptr,
+          schema_of<WebhookTested>},
+    Route{"POST", "/api/v1/fsck", DFS_NAMED(start_fsck),
+          "begin to compare the files with what the nodes hold", "", schema_of<FsckOrder>,
+          schema_of<FsckView>},
+    Route{"GET", "/api/v1/fsck", DFS_NAMED(show_fsck), "the last such check of this gateway", "",
+          nullptr, schema_of<FsckView>},
+    Route{"DELETE", "/api/v1/fsck", DFS_NAMED(stop_fsck), "stop it", "", nullptr,
+          schema_of<FsckView>},
+    Route{"GET", "/api/v1/nodes/{node}/scrub", DFS_NAMED(show_scrub),
+          "how far a node has checked its bytes", "", nullptr, schema_of<ScrubStatus>},
+    Route{"POST", "/api/v1/nodes/{node}/scrub", DFS_NAMED(control_scrub),
+          "start or pause that check", "", schema_of<ScrubOrder>, schema_of<ScrubStatus>},
+    Route{"GET", "/api/v1/jobs", DFS_NAMED(list_jobs), "the jobs of the leader, also the idle ones",
+          "", nullptr, schema_of<JobsView>},
+    Route{"GET", "/api/v1/usage/pools", DFS_NAMED(show_pool_usage),
+          "what each pool uses, and what still fits", "", nullptr, schema_of<UsageOfPools>},
+    Route{"GET", "/api/v1/usage/users", DFS_NAMED(show_user_usage),
+          "the sizes of the homes and buckets of a page of users", "after", nullptr,
+          schema_of<UsageOfUsers>},
 
     Route{"GET", "/api/v1/openapi.json", DFS_NAMED(describe_interface), "this description"},
     Route{"GET", "/metrics", DFS_NAMED(show_metrics), "numbers for Prometheus"},

@@ -12,7 +12,12 @@ constexpr size_t kSettingsBodyBytesMax = 2 * kStoredSettingsBytesMax;
 
 Answered show_settings(Call call) {
   DFS_AWAIT_VALUE(const SettingList list, list_settings(call.client()));
-  co_return json_response(SettingsView{setting_states(list)});
+  SettingsView view{setting_states(list)};
+  for (const SettingView& setting : list.settings) {
+    if (setting.list) view.lists.push_back(setting.name);
+    if (setting.named) view.named.push_back(setting.name);
+  }
+  co_return json_response(view);
 }
 
 Answered store_settings(Call call) {

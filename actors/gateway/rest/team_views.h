@@ -19,12 +19,13 @@ struct KeyOrder {
   int64_t lasts_ms = 0;  // 0: no end for S3, and 30 days for a token
   std::string policy;    // of an S3 key, as JSON
   std::string bucket;    // for the examples, if `below` names none
+  std::string user;      // its owner, if an administrator makes it for somebody else
   const char* invalid() const {
     if (kind != "s3" && kind != "token") return "kind is s3 or token";
     if (kind == "token" && !policy.empty()) return "only a key for S3 has a policy";
     return bucket.empty() ? nullptr : bad_bucket(bucket);
   }
-  DFS_FIELDS(kind, label, below, read_only, lasts_ms, policy, bucket)
+  DFS_FIELDS(kind, label, below, read_only, lasts_ms, policy, bucket, user)
 };
 struct NewKeyView {
   std::string access_key = {};  // of an S3 key

@@ -1,10 +1,13 @@
 // Users and quotas. The heads judge who may see and change them.
 #include "actors/client/groups.h"
 #include "actors/client/homes.h"
+#include "actors/client/usage.h"
 #include "actors/gateway/http/text.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/views.h"
+#include "messages/encoding/hex.h"
 #include "messages/path_text.h"
+#include "messages/secure_random.h"
 
 namespace dfs::gateway {
 
@@ -18,6 +21,12 @@ Role role_in(const UserOrder& order) {
 
 Answered list_users(Call call) {
   co_return answer_of(DFS_AWAIT(call.client().users({call.request->parameter("after")})));
+}
+
+Answered show_user_usage(Call call) {
+  DFS_AWAIT_OK(admit_administrator(call));
+  const std::string after = call.request->parameter("after");
+  co_return answer_of(DFS_AWAIT(usage_of_users(call.client(), after, call.buckets_root)));
 }
 
 Answered name_users(Call call) {
@@ -41,8 +50,13 @@ Answered add_user(Call call) {
       !order.name.empty()) {
     co_return Error{Code::invalid, "a new user has only password and role; PATCH sets the rest"};
   }
-  const AddUser request{call.name, Blob{order.password}, role_in(order)};
+  AddUser request{call.name, Blob{order.password}, role_in(order)};
+  if (order.service) request.password.bytes = to_hex(secure_random(20));  // nobody learns it
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  if (order.service) {
+    DFS_AWAIT_VALUE(const UserReply reply, call.client().add_user(request));
+    co_return json_response(reply, 201);
+  }
   DFS_AWAIT_VALUE(const Invited added, invite_user(call.client(), request, false));
   const Result<Home> home = DFS_AWAIT(provide_home(call.client(), added.reply.user));
   if (home) co_return json_response(added.reply, 201);
@@ -51,6 +65,7 @@ Answered add_user(Call call) {
 
 Answered change_user(Call call) {
   DFS_AWAIT_VALUE(const UserOrder order, body_as<UserOrder>(call));
+  if (order.service) co_return Error{Code::invalid, "service is only for a new user"};
   DFS_AWAIT_VALUE(std::vector<uint32_t> groups, group_numbers(call.client(), order.group_names));
   groups.insert(groups.begin(), order.groups.begin(), order.groups.end());
   const ChangeUser request{.user = call.name,

@@ -9,6 +9,7 @@
 #include "actors/client/owner_names.h"
 #include "messages/agents.h"
 #include "messages/cluster.h"
+#include "messages/doors/bucket_lists.h"
 #include "messages/namespace.h"
 #include "messages/quotas.h"
 #include "messages/tasks.h"
@@ -289,12 +290,14 @@ struct UserOrder {
   std::vector<uint32_t> groups;
   std::vector<std::string> group_names;  // more groups, by name or number
   std::string name;                      // a new one; it comes without other changes
+  bool service = false;                  // a new user gets no password and no home
   const char* invalid() const {
+    if (service && !password.empty()) return "a service user has no password";
     if (!role.empty() && role != "user" && role != "admin") return "role is not user or admin";
     const bool known = state.empty() || state == "locked" || state == "open";
     return known ? nullptr : "state is not locked or open";
   }
-  DFS_FIELDS(password, role, state, set_groups, groups, group_names, name)
+  DFS_FIELDS(password, role, state, set_groups, groups, group_names, name, service)
 };
 struct NewGroupOrder {
   std::vector<std::string> users;
@@ -339,7 +342,8 @@ struct ListedBucket {
   int64_t created_ms = 0;
   std::string publicity;  // "no", "policy", "acl", "objects" or "unknown"
   std::string owner = {};
-  DFS_FIELDS(name, uid, created_ms, publicity, owner)
+  BucketUse use = {};
+  DFS_FIELDS(name, uid, created_ms, publicity, owner, use)
 };
 struct BucketsView {
   std::string root;  // their directory

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/client/usage.h"
+
 namespace dfs {
 namespace {
 
@@ -33,6 +35,32 @@ Trends trends_with_use(const std::vector<uint64_t>& used) {
 }  // namespace
 
 TEST_SUITE("client") {
+  TEST_CASE("the free space of a pool is the content that fits, after copies or parity") {
+    const ClusterStatus status = status_with_rooms({{"a", 100}, {"b", 100}, {"c", 100}});
+    PoolView pool;
+    CHECK(free_space_of(status, pool).disk_bytes == 300);
+    CHECK(space_forecast(status, Trends()).content_bytes == 150);
+    pool.code = {2, 1};
+    CHECK(free_space_of(status, pool).content_bytes == 200);
+    pool.code = {4, 2};
+    CHECK(free_space_of(status, pool).content_bytes == 0);
+  }
+
+  TEST_CASE("the content of a pool counts each block once, and its disks each copy") {
+    ClusterMap map;
+    map.groups.push_back({0, 1, {1, 2}});
+    for (uint32_t slot = 0; slot < 3; ++slot)
+      map.groups.push_back({1 + slot, 1, {1}, true, 1, {}, {}, slot});
+    const std::vector<Digest> held = {{0, 1, 100}, {0, 1, 40}, {1, 1, 7}, {2, 1, 7}, {3, 1, 7}};
+    PoolView pool;
+    CHECK(usage_in(map, pool, held).content_bytes == 100);
+    CHECK(usage_in(map, pool, held).disk_bytes == 140);
+    pool.id = 1;
+    pool.code = {2, 1};
+    CHECK(usage_in(map, pool, held).content_bytes == 14);
+    CHECK(usage_in(map, pool, held).disk_bytes == 21);
+  }
+
   TEST_CASE("the choices of a pool count machines, and cannot fill one that is much larger") {
     ClusterStatus status = status_with_rooms({{"a", 60}, {"a", 40}, {"b", 100}, {"c", 1000}});
     const PoolChoices all = pool_choices(status, "");
