@@ -27,6 +27,7 @@ dfs_library(dfs_broker
   key_follower.cc
   keys.cc
   log.cc
+  recent_log.cc
   quantities.cc
   text_file.cc
   runtime/actor_thread.cc

@@ -33,6 +33,7 @@ dfs_library(dfs_cli
   parsing/find_filter.cc
   parsing/habits.cc
   parsing/help_topics.cc
+  parsing/machine_choice.cc
   parsing/moment.cc
   parsing/paths.cc
   parsing/people_file.cc
@@ -53,6 +54,7 @@ dfs_library(dfs_cli
   views/heads_view.cc
   views/line_sinks.cc
   views/findings_view.cc
+  views/machines_view.cc
   views/nodes_view.cc
   views/tokens_view.cc
   views/top_view.cc
@@ -111,6 +113,7 @@ dfs_library(dfs_commands
   command_line.cc
   command_table.cc
   context.cc
+  machine_option.cc
   moment_option.cc
   parsing/help_form.cc
   shell/commands_completion.cc
@@ -127,6 +130,7 @@ dfs_library(dfs_commands
   commands/relay.cc
   commands/walking.cc
   commands/cluster/agents.cc
+  commands/cluster/ask_status.cc
   commands/cluster/backup.cc
   commands/cluster/check.cc
   commands/cluster/cluster.cc
@@ -139,11 +143,13 @@ dfs_library(dfs_commands
   commands/cluster/keys.cc
   commands/cluster/maintenance.cc
   commands/cluster/moves.cc
+  commands/cluster/health_files.cc
   commands/cluster/node_remove.cc
   commands/cluster/nodes.cc
   commands/cluster/packs.cc
   commands/cluster/pools.cc
   commands/cluster/rebuild.cc
+  commands/cluster/report.cc
   commands/cluster/settings.cc
   commands/cluster/tasks.cc
   commands/cluster/top.cc

@@ -15,10 +15,13 @@ dfs_library(dfs_client
   local_attributes.cc
   local_files.cc
   locks.cc
+  machines/bug_report.cc
+  machines/roll_call.cc
   maintenance.cc
   owner_names.cc
   paths.cc
   people_records.cc
+  usage.cc
   user_import.cc
   cache/cache_eviction.cc
   cache/cluster_name.cc
@@ -138,7 +141,7 @@ dfs_part(dfs_client cold OPTIONS ${DFS_COLD} SOURCES
   key_change.cc
   maintenance.cc people_records.cc rebuild.cc snapshot_lists.cc survey.cc user_import.cc
   operations/administration.cc operations/events.cc operations/heads.cc operations/users.cc
-  recovery/ trees/)
+  machines/ recovery/ trees/)
 
 # Apart from the rest, so that programs with the client library need no libcsv.
 if(NOT DFS_CLIENT_ONLY)

@@ -10,6 +10,7 @@
 #include "actors/client/snapshot_lists.h"
 #include "messages/clocks.h"
 #include "messages/cluster/finding_words.h"
+#include "messages/cluster/machine_names.h"
 
 namespace dfs {
 
@@ -364,6 +365,9 @@ std::vector<Diagnosis> diagnose(const Symptoms& symptoms) {
     if (found.empty() && *topic.good != '\0') found.push_back({"", Severity::ok, topic.good});
     for (Diagnosis& each : found) {
       each.topic = topic.name;
+      // The findings name their machines themselves.
+      if (topic.diagnose != diagnose_health)
+        each.text = with_its_machines(each.text, symptoms.status.machines);
       all.push_back(std::move(each));
     }
   }

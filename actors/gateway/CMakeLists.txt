@@ -37,6 +37,7 @@ dfs_library(dfs_gateway
   servers.cc
   worker.cc
   common/content_headers.cc
+  common/door_probe.cc
   common/downloads.cc
   common/file_content.cc
   common/heads_link.cc
@@ -66,6 +67,7 @@ dfs_library(dfs_gateway
   http/http.cc
   http/http_certificate.cc
   http/http_exchange.cc
+  http/http_knock.cc
   http/http_poster.cc
   http/http_server.cc
   http/http_time.cc
@@ -77,13 +79,16 @@ dfs_library(dfs_gateway
   rest/access_handlers.cc
   rest/backup_handlers.cc
   rest/bucket_handlers.cc
+  rest/check_handlers.cc
   rest/client_settings.cc
   rest/cluster_handlers.cc
   rest/document_handlers.cc
   rest/event_handlers.cc
   rest/file_handlers.cc
+  rest/fsck_run.cc
   rest/group_handlers.cc
   rest/handlers.cc
+  rest/health_handlers.cc
   rest/import_handlers.cc
   rest/key_handlers.cc
   rest/link_handlers.cc

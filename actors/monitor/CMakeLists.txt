@@ -27,6 +27,7 @@ dfs_library(dfs_monitor
   buckets/buckets.cc
   buckets/change_key.cc
   buckets/delete_key.cc
+  buckets/describe_buckets.cc
   buckets/expiry.cc
   buckets/key_events.cc
   buckets/key_files.cc
@@ -101,6 +102,9 @@ dfs_library(dfs_monitor
   health/health_caller.cc
   health/health_news.cc
   health/health_watch.cc
+  health/log_probe.cc
+  health/machine_list.cc
+  health/own_reports.cc
   health/outage_alarm.cc
   health/reach_watch.cc
   health/trend_keeper.cc
@@ -277,6 +281,14 @@ dfs_library(dfs_monitor
   vault/writer.cc
   cluster/reseating.cc
   leader/block_audit.cc
+  leader/block_lists.cc
+  census/block_finder.cc
+  census/census.cc
+  census/commands.cc
+  census/file_count.cc
+  census/harm_search.cc
+  census/suspicion.cc
+  census/trouble_list.cc
   retrieval_requests.cc
   retrieval/fates.cc
   retrieval/gatherer.cc

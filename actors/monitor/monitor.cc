@@ -126,7 +126,7 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       head_start({bus_, disk_, table_, calls, finder, settings, identity, machinery_of(settings),
                   [this] { report_ready({}); }}),
       leadership{bus_, calls, table_, replica, *this, cluster(), members, settings, stopping},
-      authority(leadership, reign, ticket_checker),
+      authority(leadership, reign, ticket_checker, machine.lock_rows()),
       guard(leadership, reign, identity,
             [this] {
               announcer.reset();
@@ -140,7 +140,7 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       keys(leadership, authority, identity, grants, pool_keys),
       servers(leadership, reign),
       administration(leadership, reign),
-      maintenance(leadership, authority),
+      maintenance(leadership, authority, [this] { return own_status(); }),
       archive(leadership, reign, guard, head_start),
       vault(leadership, reign, machine.lock_rows()),
       heads(leadership, authority, identity, finder),

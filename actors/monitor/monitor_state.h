@@ -9,6 +9,7 @@
 
 #include "actors/monitor/administration.h"
 #include "actors/monitor/archive_requests.h"
+#include "actors/monitor/census_requests.h"
 #include "actors/monitor/file_requests.h"
 #include "actors/monitor/head_requests.h"
 #include "actors/monitor/heads_news.h"
@@ -59,8 +60,9 @@ struct Monitor::State : Service {
   // The parts that have handlers on(), or functions that a row of the table of operations names.
   auto handlers() {
     return std::tie(questions, files, commits, joined, leases, keys, servers, administration,
-                    maintenance, archive, vault, retrievals, heads, status, setting_requests,
-                    health.gateways, health.caller, health.alarm, health.book, trials, trends);
+                    maintenance, archive, vault, retrievals, census, heads, status,
+                    setting_requests, health.gateways, health.caller, health.alarm, health.book,
+                    trials, trends);
   }
 
   Bus& bus;
@@ -105,6 +107,7 @@ struct Monitor::State : Service {
   ArchiveRequests archive;
   VaultRequests vault;
   RetrievalRequests retrievals{leadership, reign};
+  CensusRequests census{leadership, reign};
   HeadRequests heads;
   HeadReports status;
   LiveSettings live_settings;

@@ -26,6 +26,7 @@
 #include "actors/monitor/packing/operations.h"
 #include "actors/monitor/recovery/operations.h"
 #include "actors/monitor/retrieval/operations.h"
+#include "actors/monitor/rows/probe_entry.h"
 #include "actors/monitor/secrets/key_copies.h"
 #include "actors/monitor/secrets/operations.h"
 #include "actors/monitor/sharing/operations.h"
@@ -251,6 +252,7 @@ constexpr OperationRow kRows[] = {
     question<ReadPastSlices, &TableQuestions::read_past_slices>(Access::users, kSparesLeases),
 
     // Buckets.
+    question<DescribeBuckets, describe_buckets>(Access::users),
     question<GetBucket, &TableQuestions::get_bucket>(Access::users),
     question<OpenKey, &TableQuestions::open_key>(Access::users),
     question<ListKeys, list_keys>(Access::users),
@@ -291,6 +293,8 @@ constexpr OperationRow kRows[] = {
     change<ControlTask, control_task>(Access::admins),
     change<ChangeNode>(Access::admins),
     change<MaintainNode>(Access::admins),
+    question<ListTroubledFiles, &CensusRequests::list>(Access::admins, kSparesLeases),
+    change<AcceptLoss>(Access::admins),
     change<RetirePool, retire_pool, kServersLevel>(Access::admins, kLeavesDirectories),
     change<SetPool, set_pool>(Access::admins),
     change<MovePath, move_path, kCodesLevel>(Access::admins),
@@ -307,6 +311,7 @@ constexpr OperationRow kRows[] = {
     question<GetServerDuty>(Access::nodes),
     change<TakeHeadKeys>(Access::nodes),
     question<ExamineMachine>(Access::heads_or_admins, kAnyHead),
+    question<GetMachineLog>(Access::admins, kAnyHead),
     question<ExamineCluster>(Access::admins),
 
     // Stored settings, and the health. The lock actor applies their commands.
@@ -428,11 +433,15 @@ constexpr OperationRow kRows[] = {
     log_only<FinishFetch, finish_fetch, kServersLevel>(kLeavesDirectories),
     log_only<NoteLost, note_lost, kServersLevel>(kLeavesDirectories),
     log_only<RegainShape, regain_shape, kServersLevel>(kLeavesDirectories),
+    log_only<GiveUpLost, give_up_lost, kFencingLevel>(kLeavesDirectories),
+    log_only<NoteGivenUp, note_given_up, kFencingLevel>(kLeavesDirectories),
+    log_only<NoteCensus, note_census, kFencingLevel>(kLeavesDirectories),
     log_only<BeginRetrieval, retrieval::begin_retrieval, kFencingLevel>(kLeavesDirectories),
     log_only<KeepRetrieved, retrieval::keep_retrieved, kFencingLevel>(kLeavesDirectories),
     log_only<PlaceRetrieved, retrieval::place_retrieved, kFencingLevel>(),
     log_only<EndRetrieval, retrieval::end_retrieval, kFencingLevel>(kLeavesDirectories),
     log_only<ClearRetrievals, retrieval::clear_retrievals, kFencingLevel>(kLeavesDirectories),
+    log_only<ProbeLog, probe_log, kFencingLevel>(kLeavesDirectories),
     log_only<RaiseEpoch, raise_epoch>(),
     log_only<BeginRestore, begin_restore, 5>(),
     log_only<NoteOutdated, note_outdated, 5>(),

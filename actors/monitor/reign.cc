@@ -38,6 +38,7 @@ Reign::Reign(const World& world)
       denials(world.head),
       head_keeper(world.head),
       arrivals(world.head),
+      census(world.head),
       head_(world.head) {}
 
 void Reign::begin_work() {
@@ -45,6 +46,7 @@ void Reign::begin_work() {
   uploads.reserve_objects();
   regrouping.soon();
   begin_repairs();
+  census.begin();
   space.begin();
   jobs.begin_work(vault.is_rehearsal());
   vault.begin(jobs.runner());
@@ -111,6 +113,7 @@ void Reign::stop() {
   vault.stop();
   jobs.stop();
   retriever.stop();
+  census.stop();
   denials.stop();
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 
+#include "actors/monitor/census/census.h"
 #include "actors/monitor/cluster/ailing_heads.h"
 #include "actors/monitor/jobs/leader_jobs.h"
 #include "actors/monitor/leader/arrivals.h"
@@ -76,6 +77,7 @@ class Reign {
   HeadKeeper head_keeper;
   Arrivals arrivals;
   KeyRounds key_rounds;
+  FileCensus census;
 
  private:
   void begin_repairs();

@@ -106,6 +106,10 @@ SymptomList HeadReports::symptoms_of_machines(const ClusterStatus& status) const
 }
 
 Result<void> HeadReports::tell_health(Rows& rows, ClusterStatus& status) {
+  const SymptomList watched = world_.watched(status);
+  reign_->census.note_unreached(status.nodes);
+  status.troubled_files = reign_->census.troubles();
+  tell_tolerance(status);
   SymptomList found;
   note_troubled_files(status.troubled_files, found);
   DFS_VALUE(const std::string missing, missing_text(rows));
@@ -115,7 +119,7 @@ Result<void> HeadReports::tell_health(Rows& rows, ClusterStatus& status) {
     const std::string ailment = reign_->archiving->ailment();
     if (!ailment.empty()) found.push_back({Ailment::archive_old, ailment});
   }
-  found += world_.watched(status);
+  found += watched;
   DFS_VALUE(const SymptomList of_vault, reign_->vault.add_to(rows, status));
   found += of_vault;
   found += symptoms_of_machines(status);
@@ -138,6 +142,7 @@ void HeadReports::list_nodes(ClusterStatus& status) {
     status.nodes.push_back({node, heartbeat != nullptr ? *heartbeat : Heartbeat(),
                             static_cast<uint32_t>(silent / std::chrono::milliseconds(1)),
                             groups[node.node]});
+    status.nodes.back().heartbeat.disks.clear();  // the machines have them
   }
 }
 
@@ -156,7 +161,7 @@ void HeadReports::tell_tolerance(ClusterStatus& status) const {
   for (const NodeStatus& node : status.nodes) {
     if (reports_new_losses(head_, node)) absent.nodes.insert(node.view.node);
   }
-  status.may_fail = tolerance(cluster, heads, absent);
+  status.may_fail = tolerance(cluster, heads, absent + unreached_among(status.nodes));
   const FileTroubles& files = status.troubled_files;
   if (status.may_fail.machines > 0 && (files.unreadable + files.lost > 0 || files.counting)) {
     status.may_fail = {
@@ -206,8 +211,6 @@ Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Re
   }
   list_nodes(status);
   count_groups(head_.cluster, status);
-  status.troubled_files = reign_->census.troubles();
-  tell_tolerance(status);
   status.incarnation = world_.guard.incarnation();
   DFS_CHECK(tell_health(rows, status));
   return status;

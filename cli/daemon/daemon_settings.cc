@@ -449,6 +449,9 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
   settings.add("console-listen", server.console_listen, "HOST:PORT for browsers, REST and WebDAV");
   settings.add("host", options.storage.host, "the machine; copies of a block go to different ones");
   settings.default_in_words("NAME@ADDRESS");
+  settings.add_duration("probe-period", server.probe_period,
+                        "between two probes of its disks and its doors",
+                        {seconds(1), std::chrono::hours(24)});
   settings.add("client-config", server.client_config,
                "the file in which it keeps the settings for dfsctl");
   settings.default_in_words("where dfsctl looks");

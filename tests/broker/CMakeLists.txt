@@ -11,6 +11,7 @@ dfs_test_suite(broker
   keys_test.cc
   local_line_test.cc
   quantities_test.cc
+  recent_log_test.cc
   refusals_test.cc
   router_doors_test.cc
   router_test.cc

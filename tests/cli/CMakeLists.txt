@@ -16,6 +16,7 @@ dfs_test_suite(cli
   parsing/event_selection_test.cc
   parsing/find_filter_test.cc
   parsing/habits_test.cc
+  parsing/machine_choice_test.cc
   parsing/moment_test.cc
   parsing/paths_test.cc
   parsing/rights_text_test.cc

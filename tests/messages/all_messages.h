@@ -31,12 +31,14 @@
 #include "messages/cluster/space.h"
 #include "messages/cluster/traces.h"
 #include "messages/cluster/trends.h"
+#include "messages/cluster/troubled_files.h"
 #include "messages/cluster/vault.h"
 #include "messages/cluster/vault_restore.h"
 #include "messages/counts.h"
 #include "messages/crypto/hand_over.h"
 #include "messages/doors/access_keys.h"
 #include "messages/doors/activity.h"
+#include "messages/doors/bucket_lists.h"
 #include "messages/doors/bucket_owners.h"
 #include "messages/doors/bucket_rules.h"
 #include "messages/doors/buckets.h"
@@ -88,6 +90,7 @@ void for_each_type(Visitor& visit) {
   using namespace lock;
 #define DFS_TYPE(name, number) \
   if constexpr (is_sent(Type{number}) == sent) visit.template operator()<name>();
+#include "actors/monitor/rows/probe_entry.h"
 #include "messages/type_list.inc"
 #undef DFS_TYPE
 }

@@ -56,6 +56,7 @@ dfs_library(dfs_simulation
   content.cc
   copies_checker.cc
   growth/simulation.cc
+  health/judge.cc
   locks/checker.cc
   locks/table_model.cc
   locks/workload.cc
@@ -93,6 +94,7 @@ dfs_library(dfs_everything_simulation
   everything/ending.cc
   everything/exile.cc
   everything/folder_drill.cc
+  everything/health_drill.cc
   everything/ledger.cc
   everything/mount_door.cc
   everything/operator.cc
@@ -159,6 +161,7 @@ dfs_test_suite(sim_everything
   foresight/simulation_test.cc
   LIBS dfs_foresight_simulation)
 dfs_test_suite(sim_vault
+  everything/census_test.cc
   everything/vault_proofs_test.cc
   everything/vault_restore_test.cc
   everything/vault_test.cc

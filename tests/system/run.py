@@ -47,9 +47,9 @@ FILES = """
     s3_effects packs_on_the_wire mount_losses mount_present_rights
     mount_fencing mount_following kube_writers
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
-    cluster_settings health administration self_service
+    cluster_settings health administration self_service incidents rest_upkeep
     kube_driver kube_chart kube_upkeep kube_people kube_systemd kube_volumes kube_servers
-    maintenance growth volumes mount_past mount_hidden
+    maintenance growth named_machines volumes mount_past mount_hidden
     mount_kernels mount_containers mount_shutdown mount_emulated mount_stuck_files
     server_addresses server_doors server_keys server_systemd server_life
     servers server_troubles python_package python_fsspec rolling_upgrade

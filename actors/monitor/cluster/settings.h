@@ -42,6 +42,13 @@ struct GrowthSettings {
   bool applies_to(size_t nodes) const { return groups_per_node != 0 && nodes >= nodes_min; }
 };
 
+// What one count of the unreadable files may keep in memory (../census.md).
+struct CensusLimits {
+  size_t node_lists = 8192;        // of 2 KB each; beyond that, the nodes are asked more often
+  size_t verdicts = 250'000;       // on harmed blocks; likewise
+  size_t listed_bytes = 16 << 20;  // further files are only counted
+};
+
 struct MonitorSettings {
   std::string directory;  // of the identity and the log; the table has its own
   // A fresh directory needs one of these two; with any other, the head goes on as who it is.
@@ -129,12 +136,14 @@ struct MonitorSettings {
   std::shared_ptr<const SettingCatalog> catalog = {};  // null: the cluster stores no settings
   // A node or a gateway may not answer for so long. 0: the head watches only heartbeats.
   Duration unreachable_after = {};
+  Duration probe_log_after = {};                             // without an entry; 0: never
   Duration forget_gateway_after = std::chrono::minutes(10);  // of a bad health because of it
   PostHealth post_health = {};                               // empty: there is no webhook
   PostHealth send_heartbeat = {};                            // it gets no body
   Duration health_delay = std::chrono::seconds(10);  // a change lasts so long before the call
   bool keeps_trends = false;                         // for the plots of the console
   vault::Settings vault = {};
+  CensusLimits census = {};
 
   // A dead node does not answer either, and it shall be called down.
   Duration patience() const { return std::max(unreachable_after, down_after); }

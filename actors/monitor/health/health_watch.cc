@@ -30,6 +30,7 @@ void HealthWatch::begin() {
 void HealthWatch::stop() {
   scope_.clear();
   reach_.stop();
+  log_probe_.stop();
   caller.stop();
   heartbeat_.stop();
   alarm.stop();
@@ -41,6 +42,7 @@ Task<void> HealthWatch::keep_ticking() {
     DFS_AWAIT(sleep(head_.bus, kHealthTick));
     reach_.tick(kHealthTick);
     gateways.tick(kHealthTick);
+    if (!is_recovering_()) log_probe_.tick(kHealthTick);
     alarm.tick(kHealthTick);
     pass_status_on();
   }
@@ -60,6 +62,7 @@ void HealthWatch::pass_status_on() {
 
 SymptomList HealthWatch::add_to(ClusterStatus& status) const {
   SymptomList found = gateways.add_to(status);
+  for (Symptom& symptom : log_probe_.symptoms()) found.push_back(std::move(symptom));
   for (NodeStatus& node : status.nodes) {
     node.unreached_by = reach_.witnesses_against(node.view.node);
     if (node.unreached_by.empty()) continue;

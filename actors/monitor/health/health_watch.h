@@ -5,6 +5,7 @@
 #include "actors/monitor/health/gateway_roll.h"
 #include "actors/monitor/health/health_caller.h"
 #include "actors/monitor/health/heartbeat_caller.h"
+#include "actors/monitor/health/log_probe.h"
 #include "actors/monitor/health/outage_alarm.h"
 #include "actors/monitor/health/reach_watch.h"
 
@@ -13,13 +14,14 @@ namespace dfs {
 class HealthWatch {
  public:
   // `rows` are those of the lock actor.
-  HealthWatch(const Leadership& head, Disk& disk, Table& rows, GatewayRoll::World of_gateways,
-              std::function<Result<ClusterStatus>()> status)
-      : gateways(head, std::move(of_gateways)),
+  HealthWatch(const Leadership& head, Disk& disk, Table& rows,
+              const GatewayRoll::World& of_gateways, std::function<Result<ClusterStatus>()> status)
+      : gateways(head, of_gateways),
         caller(head, rows, status),
         alarm(head, disk, rows),
         book(head, rows, status),
         head_(head),
+        is_recovering_(of_gateways.is_recovering),
         status_(std::move(status)),
         heartbeat_(head),
         reach_(head) {}
@@ -39,9 +41,11 @@ class HealthWatch {
   void pass_status_on();
 
   const Leadership& head_;
+  const std::function<bool()> is_recovering_;
   const std::function<Result<ClusterStatus>()> status_;
   HeartbeatCaller heartbeat_;
   ReachWatch reach_;
+  LogProbe log_probe_{head_};
   TaskScope scope_;  // last: its flow uses all of the above
 };
 

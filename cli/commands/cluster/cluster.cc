@@ -5,10 +5,11 @@
 #include <cstdlib>
 
 #include "cli/commands.h"
-#include "cli/local/broker_doors.h"
+#include "cli/commands/cluster/ask_status.h"
 #include "cli/parsing/time_text.h"
 #include "cli/terminal/colours.h"
 #include "cli/views/findings_view.h"
+#include "cli/views/machines_view.h"
 #include "cli/views/nodes_view.h"
 #include "cli/views/tokens_view.h"
 #include "cli/views/vault_view.h"
@@ -26,50 +27,6 @@ const char* name_of_state(NodeState state) {
       return "down";
   }
   return "unknown";
-}
-
-// How the cluster is, as the head that leads knows it, or any head while none does.
-struct StatusView {
-  ClusterStatus status;
-  HeadsView heads;
-  bool led = true;
-};
-
-// An election is over sooner than this.
-constexpr Duration kLeaderDeadline = std::chrono::seconds(3);
-constexpr Duration kHeadDeadline = std::chrono::seconds(1);
-
-Result<StatusView> ask_status(Context& context) {
-  StatusView view;
-  const auto ask = [&context](bool stale, Duration longest) {
-    const Duration deadline = std::min(context.options.timeout, longest);
-    return context.session().run<ClusterStatus>(
-        [=](Client& client) { return client.status(stale, deadline); });
-  };
-  auto status = ask(false, kLeaderDeadline);
-  if (status) {
-    view.status = std::move(*status);
-    view.heads.list = view.status.heads;
-    return view;
-  }
-  if (exit_code_of(status.code()) != kExitUnavailable) return std::move(status).error();
-  if (!any_accepts(context.known_brokers(), kHeadDeadline)) return std::move(status).error();
-  auto known = ask(true, kHeadDeadline);
-  if (!known) return std::move(status).error();
-  auto heads = look_at_heads(context, kHeadDeadline);
-  if (!heads) return std::move(heads).error();
-  view.status = std::move(*known);
-  view.heads = std::move(*heads);
-  view.led = false;
-  view.status.health = "unavailable";
-  view.status.reason = view.heads.list.leader == 0
-                           ? no_leader_text(view.heads)
-                           : "head " + std::to_string(view.heads.list.leader) +
-                                 " leads but does not answer: " + status.error().text;
-  if (const std::string calls = calls_text(view.heads); !calls.empty()) {
-    view.status.reason += "; " + calls;
-  }
-  return view;
 }
 
 std::string status_json(const StatusView& view) {
@@ -239,6 +196,7 @@ int cluster_status(Context& context) {
     tables.pop_back();
   }
   context.print(tables);
+  if (!view->status.machines.empty()) context.write("\n" + machine_table(view->status.machines));
   return context.status() != kExitOk ? context.status() : code;
 }
 

@@ -43,13 +43,13 @@ int show_buckets(Context& context, const BucketOptions& options) {
   const auto found = context.session().run<ListReply>(
       [&](Client& client) { return list_buckets(client, {.root = *root, .limit = SIZE_MAX}); });
   if (!found) return context.fail(*root, found.error());
+  const auto facts = context.session().run<std::vector<BucketFacts>>(
+      [&](Client& client) { return facts_for_listing(client, *root, found->entries); });
+  if (!facts) return context.fail(*root, facts.error());
   TextTable table({{"BUCKET"}, {"OWNER"}, {"CREATED"}, {"PUBLIC"}});
-  for (const ListEntry& entry : found->entries) {
-    const auto& [name, info] = entry;
-    const auto told = context.session().run<std::string>(
-        [&](Client& client) { return ask_publicity(client, *root, entry.name); });
-    if (!told) return context.fail(name, told.error());
-    const std::string& publicity = *told;
+  for (size_t i = 0; i < facts->size(); ++i) {
+    const auto& [name, info] = found->entries[i];
+    const std::string& publicity = (*facts)[i].publicity;
     const std::string owner = context.owner_name(info.uid);
     table.add({name, owner, human_time(info.created_ms), publicity});
     if (!context.json()) continue;

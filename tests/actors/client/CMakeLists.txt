@@ -14,7 +14,9 @@ dfs_test_suite(client
   operations/session_ticket_test.cc
   operations/small_files_test.cc
   recovery/assembly_test.cc
+  bug_report_test.cc
   capacity_test.cc
+  list_buckets_test.cc
   recovery/diagnosis_test.cc
   recovery/fsck_test.cc
   recovery/moved_content_test.cc

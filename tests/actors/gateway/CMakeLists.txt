@@ -10,11 +10,13 @@ dfs_test_suite(gateway
   http/conditions_test.cc
   http/forms_test.cc
   http/http_test.cc
+  door_probe_test.cc
   http/port_test.cc
   http/proxies_test.cc
   http/ranges_test.cc
   http/relay_test.cc
   http/xml_reader_test.cc
+  rest/fsck_run_test.cc
   rest/json_test.cc
   rest/routes_test.cc
   s3/body_test.cc

@@ -9,6 +9,7 @@ dfs_test_suite(monitor
   buckets/bucket_owners_test.cc
   buckets/buckets_test.cc
   buckets/customer_keys_test.cc
+  buckets/describe_buckets_test.cc
   buckets/expiry_ages_test.cc
   buckets/expiry_places_test.cc
   buckets/expiry_test.cc
@@ -40,6 +41,7 @@ dfs_test_suite(monitor
   content/objects_test.cc
   content/packs_test.cc
   health/findings_test.cc
+  health/machines_test.cc
   health/health_test.cc
   health/trend_test.cc
   history/activity_test.cc
@@ -87,6 +89,7 @@ dfs_test_suite(monitor
   tree/ways_test.cc
   tree/xattrs_test.cc
   leader/block_audit_test.cc
+  leader/census_test.cc
   leader/hanging_test.cc
   leader/room_test.cc
   LIBS dfs_audit dfs_cipher dfs_grant dfs_monitor dfs_ticket dfs_join_token dfs_disk dfs_sim_disk)

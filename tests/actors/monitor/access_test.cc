@@ -9,6 +9,7 @@
 #include "actors/common/ticket_checker.h"
 #include "actors/monitor/operation_table.h"
 #include "messages/cluster/health.h"
+#include "messages/cluster/troubled_files.h"
 #include "messages/crypto/grant.h"
 #include "messages/crypto/join_token.h"
 #include "messages/encoding/names.h"
@@ -50,9 +51,10 @@ const std::set<Type> kServed = {
     Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity,
     Type::JoinChanges};
 const std::set<Type> kServedForServers = {
-    Type::DescribeCluster, Type::GetServerDuty, Type::TakeHeadKeys,    Type::ExamineMachine,
-    Type::ExamineCluster,  Type::ExportKeys,    Type::ConfirmKeys,     Type::SetBucketQuota,
-    Type::PreviewExpiry,   Type::GetTreeSizes,  Type::RemoveJoinToken, ChangeKeys::kType};
+    GetMachineLog::kType,  Type::DescribeCluster, Type::GetServerDuty, Type::TakeHeadKeys,
+    Type::ExamineMachine,  Type::ExamineCluster,  Type::ExportKeys,    Type::ConfirmKeys,
+    Type::SetBucketQuota,  Type::PreviewExpiry,   Type::GetTreeSizes,  DescribeBuckets::kType,
+    Type::RemoveJoinToken, ChangeKeys::kType};
 const std::set<Type> kServedForPacks = {
     Type::CommitPack,   Type::GetPacking, Type::StartPacking,
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,
@@ -72,8 +74,9 @@ const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
                                             Type::ReadPastXattrs,
                                             Type::ReadPastSlices};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
-const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool,
-                                              FenceMounts::kType, BecomeSoleWriter::kType};
+const std::set<Type> kServedForMaintenance = {ListTroubledFiles::kType, AcceptLoss::kType,
+                                              Type::MaintainNode,       Type::RetirePool,
+                                              FenceMounts::kType,       BecomeSoleWriter::kType};
 const std::set<Type> kServedForVault = {
     Type::AddVault,           Type::RemoveVault,        Type::SetPoolVault,
     Type::ListVaultPoints,    Type::CheckVault,         Type::FetchObjects,
