@@ -85,7 +85,10 @@ bool explains_locally(const Incident& cause, const Incident& effect) {
   if (cause.is({disk_failed})) return effect.is({blocks_damaged, head_silent});
   if (cause.is({disk_full})) return effect.is({head_full, disk_filling});
   if (cause.is({head_full})) return effect.is({head_behind, head_silent, disk_filling});
-  if (cause.is({certificate_ended, door_closed, gateway_refuses})) return effect.is({probe_fails});
+  if (cause.is({certificate_ended, door_closed, gateway_refuses})) {
+    const auto is_of_door = [](const Symptom& each) { return !each.gateway.empty(); };
+    return effect.is({probe_fails}) && std::ranges::all_of(effect.symptoms, is_of_door);
+  }
   return false;
 }
 

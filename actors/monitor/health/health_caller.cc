@@ -86,7 +86,8 @@ void HealthCaller::tick(const ClusterStatus* status, Duration step) {
   if (status == nullptr || !head_.settings.post_health) return forget_calls();
   if (!recall()) return;
   // A new leader counts each silence from 0, so it may not see yet what is wrong.
-  const bool sees_all = led_ > kLeaderSettles + head_.settings.patience();
+  const bool sees_all =
+      led_ > kLeaderSettles + head_.settings.patience() && !status->troubled_files.counting;
   HealthNews news = health_news(head_, *status, last_->health);
   const lock::HealthRow told = compare_findings(*last_, sees_all, news);
   std::vector<std::string> changes = news.began;

@@ -10,7 +10,7 @@ void HeartbeatCaller::tick(const ClusterStatus* status, Duration step) {
   }
   // A new leader counts each silence from 0, so it may not see yet what is wrong.
   if (led_ <= head_.settings.patience() || led_ < due_ || scope_.size() != 0 ||
-      has_loud_problem(*status))
+      status->troubled_files.counting || has_loud_problem(*status))
     return;
   due_ = led_ + kPeriod;
   scope_.spawn(call());
