@@ -75,10 +75,11 @@ Task<Result<void>> ObjectCheck::judge(ObjectId id, Chunks listed) {
     co_return Result<void>();
   }
   // Another timeline has given this number to another object.
-  const auto others = std::ranges::stable_partition(
-      listed, [&](const ListedChunk& key) { return key.name.stamp == row->stamp; });
-  if (floor_ != 0 && !others.empty()) needless_[id].assign(others.begin(), others.end());
-  listed.erase(others.begin(), others.end());
+  const auto others =
+      std::stable_partition(listed.begin(), listed.end(),
+                            [&](const ListedChunk& key) { return key.name.stamp == row->stamp; });
+  if (floor_ != 0 && others != listed.end()) needless_[id].assign(others, listed.end());
+  listed.erase(others, listed.end());
   const VaultRow& vault = inspection_.open.row;
   if (vault.must_check && row->died == 0) {
     DFS_CO_VALUE(const auto object, live_object(id));
@@ -158,6 +159,9 @@ Task<Result<void>> ObjectCheck::examine(ObjectId id, SavedRow row, Listing listi
     checked_.resend.push_back(bad);
   } else {
     inspection_.found.beyond_repair += bad_keys;
+    // The newest point is from before the death of the object.
+    if (inspection_.writes() && row.died > inspection_.open.row.point.index)
+      checked_.needs_point = true;
     if (object && object->absence == Absence::in_vault) lost_.lost.push_back(id);
   }
   co_return Result<void>();
@@ -167,7 +171,7 @@ Task<Result<void>> ObjectCheck::settle() {
   DFS_AWAIT_OK(reads_.join());
   DFS_AWAIT(sleep(head_.bus, Duration::zero()));  // the requests of clients come in between
   if (!checked_.resend.empty() || !checked_.forget.empty() || !checked_.sizes.empty() ||
-      !checked_.dead.empty()) {
+      !checked_.dead.empty() || checked_.needs_point) {
     checked_.token = inspection_.open.settings.token;
     DFS_AWAIT_OK(apply_command(head_, std::exchange(checked_, {})));
   }
