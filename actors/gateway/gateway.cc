@@ -43,7 +43,9 @@ struct Gateway::State {
                 settings.s3.root),
         webhooks(settings.webhooks),
         policy_of(settings.policy_of),
-        probe(bus, settings.probe_period, [this] { return open_doors(); }) {
+        probe(
+            bus, front.sessions().guest()->client.calls(), settings.probe_period,
+            [this] { return open_doors(); }, settings.probe_target) {
     self.name = settings.name;
     self.key.bytes = settings.s3.ticket.substr(0, kTicketBytesMax);
     self.serves_s3 = !settings.s3.listen.empty();
@@ -67,8 +69,15 @@ struct Gateway::State {
   State(const State&) = delete;
   State& operator=(const State&) = delete;
 
-  gateway::HttpAnswer answer_web() { return std::bind_front(&gateway::Front::answer, &front); }
-  gateway::HttpAnswer answer_s3() { return std::bind_front(&gateway::s3::Front::answer, &s3); }
+  template <class Door>
+  gateway::HttpAnswer answer_of(Door* door) {
+    return [this, door](std::shared_ptr<gateway::HttpRequest> request) {
+      if (probe.has_sent(*request)) return probe.answer(std::move(request));
+      return door->answer(std::move(request));
+    };
+  }
+  gateway::HttpAnswer answer_web() { return answer_of(&front); }
+  gateway::HttpAnswer answer_s3() { return answer_of(&s3); }
 
   void hand_over(Kind kind, size_t actor, std::shared_ptr<gateway::HttpConnection> connection) {
     crew->tell(actor, [kind, connection = std::move(connection)](Member& member) {
@@ -89,8 +98,8 @@ struct Gateway::State {
   }
 
   std::vector<gateway::OwnDoor> open_doors() const {
-    std::vector<gateway::OwnDoor> doors = {{web_port.address(), "/health/live", is_secure()},
-                                           {s3_port.address(), "/minio/health/live", is_secure()}};
+    std::vector<gateway::OwnDoor> doors = {{web_port.address(), is_secure()},
+                                           {s3_port.address(), is_secure()}};
     std::erase_if(doors, [](const gateway::OwnDoor& door) { return door.address.empty(); });
     return doors;
   }

@@ -11,6 +11,7 @@
 #include "actors/gateway/s3/settings.h"
 #include "broker/actor.h"
 #include "broker/watching.h"
+#include "messages/cluster/probes.h"
 #include "messages/cluster/stored_settings.h"
 
 namespace dfs {
@@ -40,6 +41,7 @@ struct GatewaySettings {
   bool needs_ports = true;     // false: it starts although a port is taken; see open_ports()
   Duration probe_period = {};  // between two requests to its own ports; 0: it sends none
   std::string version = {};    // of the program
+  std::function<ProbeTarget()> probe_target = {};  // needed with a `probe_period`
 };
 
 namespace gateway {

@@ -6,6 +6,7 @@ dfs_library(dfs_storage
   directories.cc
   disk_desk.cc
   disk_drain.cc
+  disk_trial.cc
   disk_watch.cc
   duty_watch.cc
   filler.cc
@@ -17,6 +18,7 @@ dfs_library(dfs_storage
   pacer.cc
   pack_keys.cc
   pool_memory.cc
+  probe_desk.cc
   reclaimer.cc
   scrubber.cc
   storage.cc

@@ -1,7 +1,8 @@
 #include "actors/storage/disk_watch.h"
 
 #include <algorithm>
-#include <cstring>
+
+#include "actors/storage/disk_trial.h"
 
 namespace dfs::storage {
 
@@ -19,23 +20,6 @@ constexpr uint32_t kFailedTrialsTold = 2;
 void write_probe(Disk& disk, const std::string& directory) {
   const auto file = disk.open(directory + "/probe", {.create = true});
   if (file && (*file)->write_at(0, "\n", 1)) (void)(*file)->sync();
-}
-
-// Direct I/O makes the disk answer, and not the page cache.
-Result<void> try_directory(Disk& disk, const std::string& directory, uint64_t pattern) {
-  const std::string path = directory + "/probe";
-  AlignedBuffer written(kDiskAlignment);
-  AlignedBuffer read(kDiskAlignment);
-  for (size_t at = 0; at < written.size(); at += sizeof pattern)
-    std::memcpy(written.data() + at, &pattern, sizeof pattern);
-  DFS_VALUE(auto file, disk.open(path, {.create = true, .direct = true}));
-  DFS_CHECK(file->write_at(0, written.data(), written.size()));
-  DFS_CHECK(file->sync());
-  DFS_VALUE(const size_t size, file->read_at(0, read.data(), read.size()));
-  if (size != written.size() || std::memcmp(read.data(), written.data(), size) != 0)
-    return {Code::corrupt, path + " has other bytes than the node has written"};
-  file.reset();
-  return disk.remove(path);
 }
 
 }  // namespace
@@ -138,7 +122,8 @@ void DiskWatch::probe(size_t number) {
   const Result<void> queued = bus_.run(
       [&disk = disk_, directory = store_.path(number), trial, pattern] {
         if (!trial) return write_probe(disk, directory);
-        *trial = try_directory(disk, directory, pattern);
+        const auto read = try_disk(disk, directory + "/probe", std::to_string(pattern));
+        if (!read) *trial = read.error();
       },
       [this, number, trial, alive = std::weak_ptr<bool>(alive_)] {
         if (alive.expired()) return;

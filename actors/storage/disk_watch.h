@@ -29,6 +29,9 @@ class DiskWatch {
   bool any_is_slow() const;
   bool hangs(size_t number) const { return watched_[number].hanging > 0; }
   bool is_slow(size_t number) const { return watched_[number].slowness > 0; }
+  bool is_well(size_t number) const {
+    return !hangs(number) && !is_slow(number) && watched_[number].failed_trials == 0;
+  }
   // Why a directory in use has failed two trials in a row; empty: none has.
   std::string failed_trial() const;
 

@@ -7,6 +7,7 @@
 #include "actors/storage/membership.h"
 #include "broker/calls.h"
 #include "broker/task.h"
+#include "messages/cluster/probes.h"
 #include "messages/cluster/servers.h"
 
 namespace dfs::storage {
@@ -17,6 +18,7 @@ struct DutyListener {
   // `keys` is empty unless the duty says `be_head`.
   std::function<void(Result<ServerDuty> duty, HeadKeys keys)> heard = {};
   std::function<std::string()> closed_door = {};  // why one does not open; empty: all are open
+  std::function<void(ProbeTarget)> joined = {};
 };
 
 // Asks every second, and never ends.

@@ -15,6 +15,7 @@
 #include "actors/storage/membership.h"
 #include "actors/storage/pacer.h"
 #include "actors/storage/pool_memory.h"
+#include "actors/storage/probe_desk.h"
 #include "actors/storage/reclaimer.h"
 #include "actors/storage/scrubber.h"
 #include "actors/storage/uploads.h"
@@ -60,10 +61,10 @@ bool is_reply(Type type) {
   return std::ranges::find(kReplies, type) != std::end(kReplies);
 }
 
-// A grant decides on these, or nothing: all else is the inside of this node.
+// A grant or a secret decides on these, or nothing: all else is the inside of this node.
 bool is_for_anybody(Type type) {
   return type == Type::WriteBlock || type == Type::ReadBlock || type == Type::AbortBlock ||
-         type == Type::Ping;
+         type == Type::Ping || type == ProbeDisk::kType;
 }
 
 bool is_of_archive(Type type) {
@@ -156,7 +157,9 @@ struct Storage::State {
             [this] { return pacer.busy(); }),
         drain(b, store, membership, archive, pacer),
         disks(b, disk, store, membership, drain, s.server.request != nullptr),
-        disk_watch(b, disk, store, s.disk_trial_period) {
+        disk_watch(b, disk, store, s.disk_trial_period),
+        probe_desk(b, disk, store, disk_watch,
+                   s.server.joined ? s.random_bytes(kProbeBytesMax) : "") {
     calls.set_pass([this] { return membership.pass(); });
     store.place_by([this](GroupId group) { return membership.class_of(group); });
     // Old writes end first: who asks from here on is told that this node knows the map.
@@ -244,6 +247,8 @@ struct Storage::State {
     grant_checker.begin();
     if (!is_stopping) reclaimer.begin();
     if (!is_stopping && settings.probes) probe.begin();
+    if (settings.server.joined)
+      settings.server.joined({bus.endpoint(), bus.address(), probe_desk.secret()});
     if (settings.server.request && duty.size() == 0) {
       duty.spawn(storage::watch_duty(bus, calls, membership, settings.server));
     }
@@ -368,6 +373,11 @@ struct Storage::State {
     answer_examination(bus, settings.examiner, request, wanted);
   }
 
+  void on(const Envelope& request, const ProbeDisk& wanted) {
+    if (is_stopping) return refuse(request, {Code::stopping, "this node is shutting down"});
+    if (const auto taken = probe_desk.take(request, wanted); !taken) refuse(request, taken.error());
+  }
+
   void on(const Envelope& request, const Ping& ping) {
     (void)bus.reply(reply_to(request, Pong{ping.nonce, bus.address()}));
   }
@@ -388,7 +398,7 @@ struct Storage::State {
             ? dispatch<ListArchive, ReadArchive, WriteArchive, DropArchive>(archive, envelope)
             : dispatch<WriteBlock, ReadBlock, AbortBlock, ListBlocks, GetDigests, CheckCopies,
                        ReadHints, FillGroup, ControlScrub, ControlDisk, FreeBlocks, ExamineMachine,
-                       Ping>(*this, envelope);
+                       ProbeDisk, Ping>(*this, envelope);
     if (!handled) refuse(envelope, handled.error());
   }
 
@@ -413,6 +423,7 @@ struct Storage::State {
     whole_writes.stop();
     disks.stop();
     disk_watch.stop();
+    probe_desk.stop();
     drain.stop();
     probe.stop();
     filler.stop();
@@ -451,6 +462,7 @@ struct Storage::State {
   storage::DiskDrain drain;
   storage::DiskDesk disks;
   storage::DiskWatch disk_watch;
+  storage::ProbeDesk probe_desk;
   NodeProbe probe{bus, calls,
                   [this] { return neighbours_of(membership.map(), membership.identity().node); }};
   const Instant started = bus.now();

@@ -123,7 +123,8 @@ storage::DutyListener ServerProcess::duty_listener() {
     actor_->post(
         [duty, keys](Actor& actor) { static_cast<server::Server&>(actor).hear(duty, keys); });
   };
-  return {request, heard, std::bind_front(&Settledness::closed_door, &settledness_)};
+  const auto joined = [this](ProbeTarget target) { *own_node_.lock() = std::move(target); };
+  return {request, heard, std::bind_front(&Settledness::closed_door, &settledness_), joined};
 }
 
 ServerProcess::Done ServerProcess::start_node(ClusterCard card, std::string token) {
@@ -150,6 +151,7 @@ Result<void> ServerProcess::start_doors(const ClusterCard& card, const Blob& gat
   settings.unsettled = std::bind_front(&Settledness::lack, &settledness_);
   settings.needs_ports = false;
   settings.probe_period = options.server.probe_period;
+  settings.probe_target = [this] { return *own_node_.lock(); };
   DFS_VALUE(gateway_, start_gateway(process_, options, settings));
   return {};
 }

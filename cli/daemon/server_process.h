@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/gateway/http/guarded.h"
 #include "actors/server/server.h"
 #include "cli/daemon/server_output.h"
 #include "cli/daemon/settledness.h"
@@ -48,6 +49,7 @@ class ServerProcess : public server::Roles {
   std::optional<RunningGateway> gateway_;
   OpenDoors doors_;
   Settledness settledness_;
+  gateway::Guarded<ProbeTarget> own_node_;
   std::mutex offering_;  // guards the next one
   GetServerDuty offer_;
   ActorThread* actor_ = nullptr;  // it starts first, so it outlives all roles

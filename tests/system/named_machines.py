@@ -5,7 +5,7 @@ import socket
 from loop_servers import PORT, LoopServers
 from marks import mostly_waits
 from renewals import make_certificate
-from support import check, check_equal, test, wait_until, write_bytes
+from support import MIB, check, check_equal, make_bytes, test, wait_until, write_bytes
 
 
 def wait_finding(cluster, code, wanted=True):
@@ -69,20 +69,38 @@ def a_server_finds_its_closed_door_its_broken_disk_and_its_broken_certificate(t)
         wait_finding(cluster, "door-closed")
     wait_finding(cluster, "door-closed", False)
 
-    probe = t.path("server-1/data/storage/probe")
-
-    def blocks_the_probe():
+    def blocks(probe):
         try:
             os.mkdir(probe)
         except FileExistsError:
             return False
         return True
-    wait_until(blocks_the_probe, "the node has removed its probe")
-    wait_finding(cluster, "probe-fails")
-    os.rmdir(probe)
-    wait_finding(cluster, "probe-fails", False)
+    for name, cause in (("probe", "/probe"), ("door-probe", "stores nothing")):
+        probe = t.path(f"server-1/data/storage/{name}")
+        wait_until(lambda: blocks(probe), "the node has removed its probe")
+        wait_finding(cluster, "probe-fails")
+        check(cause in cluster.status()["reason"], cluster.status()["reason"])
+        os.rmdir(probe)
+        wait_finding(cluster, "probe-fails", False)
 
     write_bytes(key, b"no key")
     wait_finding(cluster, "certificate-unloadable")
     status = cluster.status()
     check_equal((status["health"], status["files"]), ("ok", 0), status["reason"])
+
+
+@test
+@mostly_waits
+def the_health_warns_of_a_repair_that_would_not_fit(t):
+    cluster = LoopServers(t)
+    for number in (1, 2, 3):
+        cluster.start(number, "--capacity", "100M")
+    cluster.wait_whole()
+    local = write_bytes(t.path("file"), make_bytes(MIB))
+    for number in range(108):
+        if number == 60:
+            check("repair-would-not-fit" not in cluster.ctl("health").out, "it warns too early")
+        cluster.ctl("put", local, f"/{number}")
+    wait_finding(cluster, "repair-would-not-fit")
+    cluster.start(4, "--capacity", "200M")
+    wait_finding(cluster, "repair-would-not-fit", False)

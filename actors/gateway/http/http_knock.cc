@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <charconv>
 #include <cstring>
 #include <memory>
 
@@ -72,10 +73,15 @@ class KnockLine {
                              : ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL);
     if (sent != std::ssize(request)) return {};
     std::string answer(4096, '\0');
-    const ssize_t size = session_ != nullptr
-                             ? gnutls_record_recv(session_, answer.data(), answer.size())
-                             : ::recv(socket_, answer.data(), answer.size(), MSG_WAITALL);
-    answer.resize(size > 0 ? static_cast<size_t>(size) : 0);
+    size_t filled = 0;
+    while (filled < answer.size()) {
+      const size_t room = answer.size() - filled;
+      const ssize_t size = session_ != nullptr ? gnutls_record_recv(session_, &answer[filled], room)
+                                               : ::recv(socket_, &answer[filled], room, 0);
+      if (size <= 0) break;
+      filled += static_cast<size_t>(size);
+    }
+    answer.resize(filled);
     return answer;
   }
 
@@ -87,17 +93,22 @@ class KnockLine {
 
 }  // namespace
 
-Result<void> knock_at(const OwnDoor& door) {
+Result<KnockAnswer> knock_at(const OwnDoor& door, const std::string& token,
+                             const std::string& body) {
   constexpr std::string_view kProtocol = "HTTP/1.1 ";
   KnockLine line;
   DFS_CHECK(line.connect(door.address));
   if (door.is_secure) DFS_CHECK(line.begin_tls());
-  const std::string answer = line.ask("GET " + door.path + " HTTP/1.1\r\nHost: " + door.address +
-                                      "\r\nConnection: close\r\n\r\n");
-  if (!answer.starts_with(kProtocol)) return {Code::unavailable, "gives no answer"};
-  const std::string status = answer.substr(kProtocol.size(), 3);
-  if (status < "500") return {};
-  return {Code::unavailable, "answers with the status " + status};
+  const std::string text =
+      line.ask("PUT /health/live HTTP/1.1\r\nHost: " + door.address + "\r\n" + kKnockHeader + ": " +
+               token + "\r\nContent-Length: " + std::to_string(body.size()) +
+               "\r\nConnection: close\r\n\r\n" + body);
+  const size_t blank_line = text.find("\r\n\r\n");
+  if (!text.starts_with(kProtocol) || blank_line == std::string::npos)
+    return Error{Code::unavailable, "gives no answer"};
+  KnockAnswer answer{0, text.substr(blank_line + 4)};
+  std::from_chars(&text[kProtocol.size()], &text[blank_line], answer.status);
+  return answer;
 }
 
 }  // namespace dfs::gateway

@@ -9,12 +9,19 @@ namespace dfs::gateway {
 
 struct OwnDoor {
   std::string address;  // HOST:PORT, on which the port listens
-  std::string path;
   bool is_secure = false;
 };
 
-// Succeeds if an answer with a status below 500 comes. It blocks, for up to 5 s at each step. It
-// sends no secret, so it accepts any certificate.
-Result<void> knock_at(const OwnDoor& door);
+struct KnockAnswer {
+  int status = 0;
+  std::string body = {};
+};
+
+inline constexpr char kKnockHeader[] = "x-zdfs-probe";  // has the token
+
+// Sends `body` with PUT. It blocks, for up to 5 s at each step. The token opens no file, so it
+// accepts any certificate.
+Result<KnockAnswer> knock_at(const OwnDoor& door, const std::string& token,
+                             const std::string& body);
 
 }  // namespace dfs::gateway

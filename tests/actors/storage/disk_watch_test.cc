@@ -1,6 +1,7 @@
 #include "actors/storage/disk_watch.h"
 
 #include "actors/common/disk_hang.h"
+#include "actors/storage/probe_desk.h"
 #include "tests/actors/storage/node_fixture.h"
 #include "tests/actors/storage/volumes_fixture.h"
 
@@ -74,6 +75,24 @@ TEST_SUITE("storage") {
     }
     CHECK(failure_with(Operation::write, Code::no_space).empty());
     CHECK(node.volumes->stats().sum.bytes_written == 0);
+  }
+
+  TEST_CASE("a node takes one probe at a time, and only with its secret") {
+    storage::VolumesFixture node;
+    REQUIRE(node.start());
+    const storage::DiskWatch watch(*node.bus, node.disk, *node.volumes);
+    storage::ProbeDesk closed(*node.bus, node.disk, *node.volumes, watch, "");
+    CHECK(closed.take({}, {}).code() == Code::denied);
+    storage::ProbeDesk desk(*node.bus, node.disk, *node.volumes, watch, "secret");
+    CHECK(desk.take({}, {{"guess"}}).code() == Code::denied);
+    ProbeDisk probe{{"secret"}, {std::string(kProbeBytesMax, 'x')}};
+    CHECK(desk.take({}, probe));
+    CHECK(desk.take({}, probe).code() == Code::busy);
+    node.bus->advance(std::chrono::seconds(1));
+    CHECK(desk.take({}, probe));
+    CHECK(probe.invalid() == nullptr);
+    probe.bytes.bytes += 'x';
+    CHECK(probe.invalid() != nullptr);
   }
 
   TEST_CASE("hang: a node goes on without the one of its disks that hangs") {

@@ -215,6 +215,12 @@ TEST_SUITE("monitor") {
     CHECK_FALSE(mute.covers(finding));
   }
 
+  TEST_CASE("the time of a mute and its id have limits") {
+    CHECK(MuteFinding{std::string(kFindingIdBytesMax, 'a'), kMuteMsMax}.invalid() == nullptr);
+    CHECK(MuteFinding{std::string(kFindingIdBytesMax + 1, 'a')}.invalid() != nullptr);
+    CHECK(MuteFinding{"a", kMuteMsMax + 1}.invalid() != nullptr);
+  }
+
   TEST_CASE("64 findings can be muted") {
     WatchedCluster cluster;
     for (size_t i = 0; i <= lock::kMutesMax; ++i) {

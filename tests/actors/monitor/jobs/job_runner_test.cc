@@ -106,6 +106,19 @@ TEST_SUITE("monitor") {
     CHECK(bench.view().idle);
   }
 
+  TEST_CASE("jobs: one that fails for ten minutes is a symptom, until a pass succeeds") {
+    RunnerBench bench;
+    bench.job.failing = {0};
+    bench.runner.run(bench.job);
+    bench.bus.advance(9min);
+    CHECK(bench.runner.failing().empty());
+    bench.bus.advance(2min);
+    CHECK(bench.runner.failing().at(0).text == "the job repack keeps failing: no room");
+    bench.job.failing.clear();
+    bench.bus.advance(2min);
+    CHECK(bench.runner.failing().empty());
+  }
+
   TEST_CASE("jobs: a lane that fails or hangs delays no other") {
     RunnerBench bench;
     bench.job.its_lanes = {0, 1, 2};
