@@ -6,20 +6,20 @@
 //
 // A head tells of its own table: table-damaged, table-replaced.
 // Topics of the log: event/leader, heads-changed, node-joined, node-up, node-down, node-out,
-// node-in, node-draining, node-drained, node-removed, node-lacking, loss-accepted, files-given-up,
-// groups-changed, group-filled, group-moved, blocks-unreadable, task-began, task-done,
-// directory-made, file-committed, file-renamed, removed, attributes-set, link-made, pool-created,
-// pool-changed, packs-turned-on, move-ordered, move-done, move-rule-set, move-rule-removed,
-// node-classes-changed, pool-key-rotated, pool-key-exported, pool-key-imported, join-token-made,
-// join-rule-set, grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended,
-// heads-outdated, file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked,
-// version-removed, head-keys-given, head-keys-changed, keys-exported, keys-saved,
-// join-token-removed, snapshot-schedule-set, snapshot-schedule-removed, mounts-fenced. Of
-// maintenance: node-maintenance-began, node-maintenance-ended, pool-retired. Of the vault:
-// vault-set, vault-removed, vault-pool-set, vault-taken-over, vault-restored, vault-resumed,
-// vault-restore-began, vault-restore-ended, vault-healed. Others: block-corrupt, block-repaired,
-// blocks-reclaimed, disk-full, disk-ok, directory-failed, segment-fenced, storage-recovered,
-// scrub-finished, broker-up, node-failing, node-given-up.
+// node-in, node-draining, node-drained, node-removed, node-lacking, loss-accepted, groups-changed,
+// group-filled, group-moved, blocks-unreadable, task-began, task-done, directory-made,
+// file-committed, file-renamed, removed, attributes-set, link-made, pool-created, pool-changed,
+// packs-turned-on, move-ordered, move-done, move-rule-set, move-rule-removed, node-classes-changed,
+// pool-key-rotated, pool-key-exported, pool-key-imported, join-token-made, join-rule-set,
+// grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended, heads-outdated,
+// file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed,
+// head-keys-given, head-keys-changed, keys-exported, keys-saved, join-token-removed,
+// snapshot-schedule-set, snapshot-schedule-removed, mounts-fenced, files-given-up.
+// Of maintenance: node-maintenance-began, node-maintenance-ended, pool-retired.
+// Of the vault: vault-set, vault-removed, vault-pool-set, vault-taken-over, vault-restored,
+// vault-resumed, vault-restore-began, vault-restore-ended, vault-healed.
+// Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,
+// segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up.
 //
 // An event with index > 0 is part of the monitor's log and numbered by it. Publications may be
 // lost: they only wake. Who must miss nothing reads the events of the log with ReadEvents, page

@@ -253,12 +253,12 @@ void add_findings(MetricText& text, const ClusterStatus& status) {
               {"code", each.code},
               {"level", each.severity},
               {"muted", each.muted_until_ms == 0 ? "no" : "yes"}},
-             number(each.since_ms) / 1000);
+             static_cast<double>(each.since_ms) / 1000);
   }
   text.add("zdfs_files_unreadable", Kind::gauge, "Files whose copies are all out of reach",
-           number(status.troubled_files.unreadable));
+           static_cast<double>(status.troubled_files.unreadable));
   text.add("zdfs_files_lost", Kind::gauge, "Files that have lost all copies of a block",
-           number(status.troubled_files.lost));
+           static_cast<double>(status.troubled_files.lost));
 }
 
 void add_cluster(MetricText& text, const ClusterStatus& status) {

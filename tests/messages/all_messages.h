@@ -6,6 +6,7 @@
 #include "actors/accounts/machine/settings_machine.h"
 #include "actors/lock/commands.h"
 #include "actors/lock/lock_commands.h"
+#include "actors/monitor/census/commands.h"
 #include "actors/monitor/retrieval/commands.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/rows/machine_rows.h"

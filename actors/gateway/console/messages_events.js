@@ -51,6 +51,7 @@ export const event_messages = {
   event_directory_failed: ["A disk of a node failed", "一个节点的磁盘发生故障"],
   event_disk_full: ["A disk is full", "一块磁盘已满"],
   event_disk_ok: ["A disk has room again", "一块磁盘重新有了空间"],
+  event_files_given_up: ["The loss of {files} files was accepted", "已接受 {files} 个文件的丢失"],
   event_files_rebuilt: ["{files} files were recovered from the nodes", "已从节点恢复 {files} 个文件"],
   event_head_keys_changed: ["Head {head} takes step {round} of 3 towards a new key of the cluster",
     "主节点 {head} 正在执行更换集群密钥的第 {round} 步（共 3 步）"],
