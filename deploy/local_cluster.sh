@@ -296,6 +296,16 @@ await_groups() {
   return 0
 }
 
+# After a start, each node compares its blocks with the others. A real repair may outlast this wait.
+await_comparisons() {
+  local tries=100
+  while ((tries-- > 0)); do
+    "$bin/dfsctl" --config "$dir/client.conf" --json cluster status 2>/dev/null |
+      grep 'being repaired' >/dev/null || return 0
+    sleep 0.05
+  done
+}
+
 # Waits until the monitor has heard of all agents.
 await_agents() {
   local tries=200
@@ -312,6 +322,7 @@ start_all() {
   if [[ -e $dir/established ]]; then
     start_processes $(all_names) && log_in_administrator || return 1
     await_heads && await_nodes "$storages" || return 1
+    await_comparisons
   else
     first_start && await_groups || return 1
   fi

@@ -64,6 +64,8 @@ def machines_have_names_and_report_also_without_a_majority(t):
 def a_server_finds_its_closed_door_its_broken_disk_and_its_broken_certificate(t):
     cluster, key, chain = LoopServers(t), t.path("key.pem"), t.path("chain.pem")
     make_certificate(key, chain, 90)
+    cluster.start(1)  # a first start refuses a port that is taken
+    cluster.runs[1].end()
     with socket.create_server((f"{cluster.network}.1", PORT + 7)):
         cluster.start(1, "--probe-period", "1s", "--tls-certificate", chain, "--tls-key", key)
         wait_finding(cluster, "door-closed")

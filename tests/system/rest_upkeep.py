@@ -57,8 +57,8 @@ def upkeep_by_rest_needs_no_shell(t):
     admin.api("POST", "health/mute", body={"id": "keys-unsaved", "for_ms": 3_600_000})
     wait_until(lambda: muted() == ["keys-unsaved"], "a muted finding")
     admin.api("POST", "health/test-webhook", wanted=404)
-    wait_until(lambda: admin.api("POST", "health/accept-loss", body={"files": 3},
-                                 wanted=None).status == 409, "a refusal of a loss that is none")
+    accepted = admin.api("POST", "health/accept-loss", body={"files": 3}).json
+    check_equal(accepted["files"], 0, "the accepted files, while none is lost")
 
 
 @test

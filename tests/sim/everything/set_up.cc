@@ -77,7 +77,8 @@ Task<Result<Seat>> make_seat(Stage& stage, Seat::Way way) {
   if (!stage.options.log_ins) co_return seat;
   if (way != Seat::Way::s3 && random.chance(0.5))
     seat.top = random.chance(0.5) ? kWork : kBucketsRoot;
-  const AddServiceToken token{"", "user", seat.top == "/" ? "" : seat.top, false, 86'400'000};
+  const AddServiceToken token{"", "user", seat.top == "/" ? "" : seat.top, false,
+                              30 * 86'400'000ULL};
   DFS_AWAIT_VALUE(const TicketReply reply, stage.client().add_service_token(token));
   seat.ticket = reply.ticket.bytes;
   co_return seat;
