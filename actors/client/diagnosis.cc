@@ -47,10 +47,10 @@ Diagnoses diagnose_findings(const ClusterStatus& status) {
   for (const HealthFinding& each : status.findings) {
     if (each.code == "keys-unsaved" || each.code == "token-ends" || each.code == "certificate-ends")
       continue;
-    found.push_back({"",
-                     is_at_least(each, severity::kProblem) ? Severity::problem : Severity::warning,
-                     each.effect + " " + each.cause,
-                     each.step + (each.command.empty() ? "" : " See: " + each.command), each.id});
+    found.push_back(
+        {"", is_at_least(each, severity::kProblem) ? Severity::problem : Severity::warning,
+         each.effect + " " + each.cause,
+         each.step + (each.command.empty() ? "" : " See: " + each.command), each.id, each.details});
   }
   if (status.health != "ok" &&
       std::ranges::count(found, Severity::problem, &Diagnosis::severity) == 0) {

@@ -34,7 +34,8 @@ struct Diagnosis {
   Severity severity = Severity::ok;
   std::string text;
   std::string remedy = {};
-  std::string finding = {};  // its id, if the status has it too
+  std::string finding = {};               // its id, if the status has it too
+  std::vector<std::string> details = {};  // of that finding
 };
 
 // For an administrator. It takes some seconds if a machine does not answer.

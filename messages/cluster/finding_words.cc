@@ -46,8 +46,7 @@ HealthFinding no_majority_finding(const std::vector<MachineStatus>& machines, in
   const bool is_one = finding.machines.size() == 1;
   finding.cause = as_sentence(machines_phrase(finding.machines) + (is_one ? " does" : " do") +
                               " not answer, so the heads have no majority");
-  const std::string which = is_one ? "it" : answering + 1 == majority ? "one of them" : "them";
-  finding.step = "Start " + which + ", or mend the network.";
+  finding.step = is_one ? "Start it, or mend the network." : "Start them, or mend the network.";
   return finding;
 }
 

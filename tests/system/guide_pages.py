@@ -96,7 +96,7 @@ def texts_of_the_programs():
 def each_code_of_a_finding_has_a_paragraph(t):
     source = read_bytes(f"{ROOT}/actors/monitor/health/finding_texts.cc").decode()
     codes = re.findall(r'\{"([a-z-]+)",\s+k[A-Z]', source)
-    header = read_bytes(f"{ROOT}/actors/monitor/health/symptom.h").decode()
+    header = read_bytes(f"{ROOT}/actors/monitor/cluster/symptom.h").decode()
     ailments = re.findall(r"(\w+),", re.search(r"enum class Ailment[^}]*", header)[0])
     check_equal(codes, [name.replace("_", "-") for name in ailments], "the codes")
     check_equal(re.findall(r"(?m)^\*\*`([a-z-]+)`\*\* \S", page("operate/troubleshooting.md")),

@@ -96,7 +96,7 @@ def incident_one_machine_is_down_then_two_then_the_majority(t):
     second = wait_until(partner_of_the_fourth, "a file on two machines that may stop", 120)
     scene.servers.wait_whole()
     scene.servers.runs[4].end()
-    scene.look("one-down", "machine-down", "survives fewer failures", [4], "Start it")
+    scene.look("one-down", "machine-down", "one more failure may stop", [4], "Start it")
     scene.servers.runs[second].end()
     scene.look("two-down", "files-unreadable", r"\d+ files? cannot be read", [second, 4], "Start",
                red=True)
@@ -121,7 +121,7 @@ def incident_a_disk_hangs(t):
         wait_until(lambda: any(each["id"] == "disk-hangs/" + NAMES[2] for each in
                                scene.servers.status().get("findings", [])), "a disk hangs", 300)
         # The node soon gives the disk up, and that state lasts.
-        scene.look("hanging-disk", "disk-failed", "survives fewer failures", [2], "replace")
+        scene.look("hanging-disk", "disk-failed", "can go on working.*/second/data", [2], "replace")
 
 
 @test
@@ -146,7 +146,7 @@ def incident_a_certificate_has_ended(t):
                  f"-out chain.pem -enddate {end}"):
         subprocess.run(["openssl", *line.split()], cwd=t.directory, check=True, capture_output=True)
     scene.start(2, "--tls-certificate", t.path("chain.pem"), "--tls-key", t.path("key.pem"))
-    scene.look("certificate", "certificate-ended", "refuse to connect", [2], "Replace")
+    scene.look("certificate", "certificate-ended", "refuse to connect", [2], "Renew")
 
 
 @test
@@ -156,4 +156,4 @@ def incident_the_vault_fails(t):
     wait_until(lambda: scene.servers.status()["vault"]["point_index"], "a first point", 120)
     vault.line.fault = lambda *_: BUSY
     scene.admin.api("PUT", "files", "/late", make_bytes(MIB), wanted=201)
-    scene.look("vault", "vault-behind", "no backup", [1], "Check the bucket")
+    scene.look("vault", "vault-behind", "no backup", [1], "Check the provider")

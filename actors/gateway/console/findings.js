@@ -44,7 +44,7 @@ function item(finding, actions) {
     h("div", {},
       h("div", { class: "said", lang: code && "en" }, h("h2", {}, effect),
         h("p", {}, `${cause} `, h("b", {}, step))),
-      h("div", { class: "choices" }, actions, command && h("code", {}, command)),
+      h("div", { class: "choices" }, command && h("code", {}, command), actions),
       h("details", {}, h("summary", {}, [...facts, t("finding_details")].filter(Boolean)
         .join(" · ")), h("ul", {}, code && h("li", {}, t("finding_code", { code })),
       finding.details.map((text) => h("li", { lang: "en" }, text))))));

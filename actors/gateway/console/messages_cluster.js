@@ -23,7 +23,7 @@ export const cluster_messages = {
   groups_healthy: ["healthy", "正常"],
   head: ["Head", "主节点"],
   heads: ["Heads", "主节点"],
-  health_degraded: ["Working, with something amiss", "可用，但有异常"],
+  health_degraded: ["Working, but not at full strength", "可用，但有异常"],
   health_ok: ["All is well", "一切正常"],
   health_ok_text: ["Every part answers, and every block has all its copies.", "各部分均有响应，所有块的副本齐全。"],
   health_unavailable: ["Not available", "不可用"],

@@ -5,6 +5,7 @@ export const health_messages = {
   tab_settings: ["Settings", "设置"],
 
   health_critical: ["Files are out of reach", "有文件无法访问"],
+  health_urgent: ["No, it needs you now", "需要立即处理"],
   health_warned: ["Working, with a warning", "可用，但有警告"],
   findings_above: ["See the finding above.|See the {n} findings above.", "请看上方的 {n} 项问题。"],
   see_finding: ["Show more", "查看详情"],

@@ -20,7 +20,7 @@ export async function overview_view(signal, again) {
     [get(address("cluster"), signal), read_trends(signal)]);
   return [
     answers(status, trends),
-    await first_steps(status, signal, again),
+    !status.findings?.some(is_urgent) && await first_steps(status, signal, again),
     h("section", { class: "tiles" }, tiles(status, trends)),
     trends_section(trends, again),
     groups(status),
@@ -44,6 +44,8 @@ function answers(status, trends) {
     answer("ask_full", ...when_full(trends)));
 }
 
+const is_urgent = (finding) => is_loud(finding) && finding.severity !== "warning";
+
 // [look, answer, reason]. The findings stand above the page.
 function how_well({ health, findings = [] }) {
   const n = findings.filter(is_loud).length;
@@ -51,6 +53,7 @@ function how_well({ health, findings = [] }) {
   if (findings.some(({ severity }) => severity === "critical")) {
     return ["bad", t("health_critical"), text];
   }
+  if (findings.some(is_urgent)) return [health_looks[health], t("health_urgent"), text];
   if (health === "ok" && n > 0) return ["weak", t("health_warned"), text];
   return [health_looks[health], t(`health_${health}`), text];
 }

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "messages/cluster.h"
 #include "messages/events.h"
 

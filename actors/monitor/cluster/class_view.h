@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/monitor/cluster/members.h"
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 
 namespace dfs {
 

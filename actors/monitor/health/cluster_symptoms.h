@@ -1,7 +1,7 @@
 // What speaks against the health in the map, the heartbeats and the counts of a status.
 #pragma once
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "actors/monitor/leader/leadership.h"
 
 namespace dfs {

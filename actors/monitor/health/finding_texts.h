@@ -3,14 +3,15 @@
 
 #include <span>
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 
 namespace dfs {
 
 // Which symptoms of one ailment make one finding.
 enum class FindingScope : uint8_t { cluster, machine, subject };
 
-// In the sentences, @ stands for the machines, and $ for the text of the first symptom.
+// In the sentences, @ stands for the machines, # for the disk, and $ for the text of the first
+// symptom. A % at the end of an effect stands for how many more machines may fail.
 struct FindingKind {
   const char* code;
   const char* severity;

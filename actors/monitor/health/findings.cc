@@ -16,6 +16,7 @@ struct Incident {
   std::vector<std::string> machines = {};
   SymptomList symptoms = {};          // its own first
   std::vector<Incident> causes = {};  // of unreadable files
+  std::string disk = "a disk";
 
   bool is(std::initializer_list<Ailment> some) const {
     return std::ranges::count(some, ailment) > 0;
@@ -53,6 +54,15 @@ Ailment ailment_behind(const ClusterStatus& status, const Symptom& symptom,
   return machine->answers ? symptom.ailment : Ailment::machine_down;
 }
 
+// It names a disk only if no other one of the machine has that trouble.
+std::string ailing_disk(const MachineStatus& machine, Ailment ailment) {
+  const std::string state = ailment == Ailment::disk_hangs  ? "hanging"
+                            : ailment == Ailment::disk_slow ? "slow"
+                                                            : "failed";
+  if (std::ranges::count(machine.disks, state, &MachineDisk::state) != 1) return "a disk";
+  return "the disk " + std::ranges::find(machine.disks, state, &MachineDisk::state)->path;
+}
+
 std::list<Incident> incidents_of(const ClusterStatus& status, const SymptomList& symptoms) {
   std::list<Incident> all;
   for (const Symptom& symptom : symptoms) {
@@ -61,6 +71,7 @@ std::list<Incident> incidents_of(const ClusterStatus& status, const SymptomList&
     const FindingScope scope = finding_kind(fresh.ailment).scope;
     if (scope == FindingScope::subject) fresh.subject = symptom.subject;
     if (scope == FindingScope::machine && machine != nullptr) fresh.subject = machine->name;
+    if (machine != nullptr) fresh.disk = ailing_disk(*machine, fresh.ailment);
     auto known = std::ranges::find_if(all, [&](const Incident& each) {
       return each.ailment == fresh.ailment && each.subject == fresh.subject;
     });
@@ -80,6 +91,7 @@ bool explains_locally(const Incident& cause, const Incident& effect) {
   using enum Ailment;
   if (cause.is({disk_hangs, disk_slow}) && cause.takes_copies())
     return effect.is({machine_down, head_silent, head_behind, gateway_silent, door_closed});
+  if (cause.is({disk_slow})) return effect.is({head_silent, head_behind, probe_fails});
   if (cause.stops_machine())
     return effect.is({head_behind, gateway_silent, clock_wrong, node_unreachable, door_closed});
   if (cause.is({disk_failed})) return effect.is({blocks_damaged, head_silent});
@@ -141,6 +153,8 @@ std::string clause_of(std::string_view pattern, const Incident& incident) {
   for (const char c : pattern) {
     if (c == '@') {
       text += machines_phrase(incident.machines);
+    } else if (c == '#') {
+      text += incident.disk;
     } else if (c == '$') {
       text += told.substr(0, std::min(told.find("; "), told.find(". ")));
     } else {
@@ -168,6 +182,13 @@ void word_causes(const Incident& files, HealthFinding& finding) {
   }
 }
 
+std::string margin_of(const ClusterStatus& status) {
+  const uint32_t spare = status.may_fail.machines;
+  if (spare == 0) return "but one more failure may stop them";
+  return "even if " +
+         (spare == 1 ? "one more machine fails" : std::to_string(spare) + " more machines fail");
+}
+
 // The usual sentence of a kind may promise more than this cluster gives.
 std::string effect_of(const ClusterStatus& status, const Incident& incident) {
   const auto takes_blocks = [](const NodeStatus& node) {
@@ -180,7 +201,9 @@ std::string effect_of(const ClusterStatus& status, const Incident& incident) {
   if (incident.takes_copies() &&
       (incident.has(Ailment::writes_refused) || incident.has(Ailment::probe_fails)))
     return "some writes may fail, and the cluster survives fewer failures";
-  return clause_of(finding_kind(incident.ailment).effect, incident);
+  const std::string usual = finding_kind(incident.ailment).effect;
+  if (usual.ends_with('%')) return usual.substr(0, usual.size() - 1) + margin_of(status);
+  return clause_of(usual, incident);
 }
 
 HealthFinding finding_for(const ClusterStatus& status, const Incident& incident, int64_t now_ms) {
@@ -198,6 +221,10 @@ HealthFinding finding_for(const ClusterStatus& status, const Incident& incident,
   if (incident.is({Ailment::files_lost})) finding.files = status.troubled_files.lost;
   if (incident.is({Ailment::files_unreadable})) finding.files = status.troubled_files.unreadable;
   if (!incident.causes.empty()) word_causes(incident, finding);
+  if (incident.is({Ailment::disk_slow}) &&
+      (incident.takes_copies() || incident.has(Ailment::head_silent) ||
+       incident.has(Ailment::probe_fails)))
+    finding.severity = severity::kProblem;
   // What leaves the health ok is no problem.
   const bool spoils = std::ranges::count(incident.symptoms, ToldAs::reason, &Symptom::told_as) > 0;
   if (!spoils && is_at_least(finding, severity::kProblem)) finding.severity = severity::kWarning;

@@ -1,7 +1,7 @@
 // Joins symptoms by their cause, and puts each cause into words. Pure.
 #pragma once
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "messages/cluster.h"
 
 namespace dfs {

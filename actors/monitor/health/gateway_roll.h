@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "actors/monitor/settings/live_settings.h"
 #include "messages/cluster/health.h"
 

@@ -2,7 +2,7 @@
 // itself.
 #pragma once
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "actors/monitor/leader/leadership.h"
 
 namespace dfs {

@@ -1,7 +1,7 @@
 // The symptoms in what gateways and nodes tell about themselves.
 #pragma once
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "messages/cluster.h"
 #include "messages/cluster/health.h"
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <optional>
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "actors/monitor/jobs/job.h"
 #include "messages/tasks.h"
 

@@ -17,7 +17,7 @@
 #include "actors/monitor/cluster/growth.h"
 #include "actors/monitor/cluster/members.h"
 #include "actors/monitor/cluster/settings.h"
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "actors/monitor/leader/block_audit.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"

@@ -1,7 +1,7 @@
 // All that one leader does for the vault (../vault.md).
 #pragma once
 
-#include "actors/monitor/health/symptom.h"
+#include "actors/monitor/cluster/symptom.h"
 #include "actors/monitor/jobs/job_runner.h"
 #include "actors/monitor/vault/errands.h"
 #include "actors/monitor/vault/fetcher.h"

@@ -32,6 +32,8 @@ void print_diagnosis(Context& context, const Diagnosis& diagnosis) {
   const Colour colour = is_ok ? Colour::good : is_problem ? Colour::bad : Colour::warning;
   context.print(painted_for(STDOUT_FILENO, colour, severity) + topic + printable(diagnosis.text));
   if (!is_ok) context.print(std::string(2 * kColumn, ' ') + printable(diagnosis.remedy));
+  for (const std::string& detail : diagnosis.details)
+    context.print(std::string(2 * kColumn, ' ') + "- " + printable(detail));
 }
 
 int doctor(Context& context) {

@@ -72,6 +72,14 @@ TEST_SUITE("monitor") {
     symptoms.push_back({.ailment = Ailment::head_silent, .text = "silent", .head = 2});
     symptoms.push_back({.ailment = Ailment::disk_hangs, .text = "hangs", .node = 2});
     CHECK(ids() == "head-silent/c disk-hangs/b ");
+    CHECK(findings[1].effect == "Users can go on working, but one more failure may stop them.");
+    status.machines[1].disks = {{2, "/one", "ok"}, {2, "/two", "hanging"}};
+    status.may_fail.machines = 1;
+    symptoms.push_back({Ailment::disk_slow, "slow", ToldAs::finding_only, 3});
+    REQUIRE(ids() == "disk-hangs/b disk-slow/c ");
+    CHECK(findings[0].effect == "Users can go on working, even if one more machine fails.");
+    CHECK(findings[0].cause == "The disk /two of the machine b hangs.");
+    CHECK(findings[1].severity == "problem");
   }
 
   TEST_CASE_FIXTURE(FourMachines, "findings: the lists have limits, and keep the most severe") {
@@ -93,7 +101,7 @@ TEST_SUITE("monitor") {
     symptoms.push_back({Ailment::no_leader, "no head leads"});
     REQUIRE(ids() == "no-leader ");
     CHECK(findings[0].machines == std::vector<std::string>{"b", "c"});
-    CHECK(findings[0].step.starts_with("Start one of them"));
+    CHECK(findings[0].step.starts_with("Start them"));
   }
 }
 

@@ -27,7 +27,7 @@ struct FourServers : TestHeads {
       join.uuid = std::string(32, static_cast<char>('0' + node));
       join.endpoint = "tcp://head-" + std::to_string(node) + ":7005";
       join.token = token;
-      join.level = kShardsLevel;
+      join.feature_level = kShardsLevel;
       REQUIRE(ask(join).ok());
       running.insert(node);
     }
@@ -112,7 +112,8 @@ TEST_SUITE("monitor") {
 
   TEST_CASE("machines: a stop that ends the writes of a pool needs force") {
     FourServers cluster;
-    const SetPool wide{.name = "wide", .create = true, .min_copies = 2, .groups = 1, .code = {3, 1}};
+    const SetPool wide{
+        .name = "wide", .create = true, .min_copies = 2, .groups = 1, .code = {3, 1}};
     REQUIRE(cluster.ask(wide).ok());
     cluster.pass(1s);
     CHECK(cluster.status().may_fail.machines == 0);

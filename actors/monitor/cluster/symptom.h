@@ -1,4 +1,4 @@
-// One thing that a part of the head knows against the health. findings.h joins them by cause.
+// One thing that a part of the head knows against the health. health/findings.h joins them.
 #pragma once
 
 #include <string>
