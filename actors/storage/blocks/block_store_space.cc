@@ -13,7 +13,7 @@ constexpr uint64_t kReservePart = 64;  // of the whole is never given to blocks
 
 // Repairs leave this part of their room to work that frees space. Else a node that they have filled
 // could never rewrite a pack.
-constexpr uint64_t kFreeingPart = 4;
+constexpr uint64_t kFreeingPart = 2;
 constexpr uint64_t kFreeingMax = 6ull << 20;  // a new pack fits
 
 // A node preallocates at most this part of what is free: other nodes may be on the same disk.

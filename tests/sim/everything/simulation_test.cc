@@ -93,6 +93,7 @@ TEST_SUITE("sim") {
   TEST_CASE("with everything on, seeds that found a fault find none any more") {
     check_scenario(draw_scenario(135));   // repairs took the room that a new pack needs
     check_scenario(draw_scenario(125));   // a new pack fitted into the node, but into no directory
+    check_scenario(draw_scenario(163));   // repairs left a small disk no room for any new pack
     check_scenario(draw_scenario(577));   // the simulation did not resume a stopped rebalance
     check_scenario(draw_scenario(785));   // the watch took a surplus copy for a moved one
     check_scenario(draw_scenario(1841));  // a slot that had moved to a dead node waited for it
