@@ -313,6 +313,34 @@ def loss_of_a_node_is_accepted(t):
     t.note(f"{len(lost)} files lost")
 
 
+def remove_with_loss(cluster, name):
+    words = ("node", "remove", name, "--accept-loss")
+    cluster.ctl(*words, "--confirm", cluster.ctl("--json", *words).json[-1]["confirm"])
+
+
+@test
+def loss_of_both_holders_is_accepted_with_the_second_one(t):
+    cluster = t.cluster(storages=4, replicas=2, settings=SETTINGS)
+    files = Files(t, cluster, 1, 1 * MIB)
+
+    def end_both_holders():
+        pair, = [group["members"] for group in cluster.map()["groups"] if group["used"]]
+        names = [f"storage-{number}" for number in pair]
+        for name in names:
+            cluster.kill(name)
+        cluster.wait_nodes("down", 2)
+        remove_with_loss(cluster, names[0])
+        wait_until(lambda: cluster.status()["troubled_files"]["unreadable"] == 1, "the count")
+        return names[1]
+    cluster.start(end_both_holders())
+    wait_whole(cluster)
+    files.verify()
+    remove_with_loss(cluster, end_both_holders())
+    cluster.ctl("pool", "set", "default", "--replicas", "1")
+    wait_until(lambda: cluster.status()["health"] == "ok", "the end of all findings", HEAL_SECONDS)
+    check_equal({each["path"] for each in findings(cluster)}, set(files.sums), "what is lost")
+
+
 @test
 @shows("deploy/manual/reference/semantics.md")
 @keeps_history

@@ -22,8 +22,18 @@ struct Removal {
   std::vector<GroupId> losing;    // of those: nobody else is known to have everything
 };
 
-// `accepted`: the loss that an administrator accepts, if one does.
-Result<Removal> removal_of(Rows& rows, NodeId node, const LossRow* accepted) {
+// The group as a repair sees it: no block comes from a holder that is down.
+Result<GroupRow> as_far_as_up(Rows& rows, GroupRow group) {
+  for (const NodeId holder : holders(group)) {
+    DFS_VALUE(const auto row, rows.get<NodeRow>(keys::node(holder)));
+    if (row && row->state != NodeState::up) become_lacking(group, holder, 0);
+  }
+  return group;
+}
+
+// `accepted`: the loss that an administrator accepts, if one does. Without `heeds_absence`, two
+// dead holders of a group wait for each other.
+Result<Removal> removal_of(Rows& rows, NodeId node, const LossRow* accepted, bool heeds_absence) {
   Removal removal;
   std::optional<Error> failed;
   DFS_CHECK(each_group_of(rows, node, [&](GroupId id, const GroupRow& before) {
@@ -34,18 +44,21 @@ Result<Removal> removal_of(Rows& rows, NodeId node, const LossRow* accepted) {
     const auto pool = pool_of(rows, before.pool);
     // Where the other slots can restore the shards, waiting for the repair loses nothing.
     const Result<bool> restorable = can_be_restored(rows, id, before);
-    if (!pool || !restorable) {
-      failed = pool ? restorable.error() : pool.error();
+    const Result<GroupRow> seen =
+        heeds_absence ? as_far_as_up(rows, before) : Result<GroupRow>(before);
+    if (!pool || !restorable || !seen) {
+      failed = !pool ? pool.error() : !seen ? seen.error() : restorable.error();
     } else if (may_replace(id, before, after, pool->redundancy().group_members())) {
       removal.changed.emplace_back(id, std::move(after));
     } else if (*restorable) {
       removal.needing.push_back(id);
-    } else if (accepted != nullptr && may_give_up(id, before, after, node, *accepted)) {
+    } else if (accepted != nullptr && may_give_up(id, *seen, after, node, *accepted)) {
       removal.changed.emplace_back(id, std::move(after));
-      removal.given_up.push_back(id);
+      // Otherwise the other holder may still come back.
+      if (is_last_complete(before, node)) removal.given_up.push_back(id);
     } else {
       removal.needing.push_back(id);
-      if (is_last_complete(before, node)) removal.losing.push_back(id);
+      if (is_last_complete(*seen, node)) removal.losing.push_back(id);
     }
   }));
   if (failed) return *failed;
@@ -115,7 +128,7 @@ Error is_up(NodeId node) {
 Result<ChangeNodeReply> try_removal(Rows& rows, NodeId node) {
   const auto row = row_of(rows, node);
   if (!row) return row.error();
-  auto removal = removal_of(rows, node, nullptr);
+  auto removal = removal_of(rows, node, nullptr, true);
   if (!removal) return removal.error();
   ChangeNodeReply reply;
   reply.groups_left = removal->needing.size();
@@ -130,7 +143,8 @@ Result<ChangeNodeReply> remove_node(VersionedRows& rows, const SetStanding& requ
   if (!row) return row.error();
   if (request.accept_loss && row->state == NodeState::up) return is_up(node);
   LossRow loss{rows.index(), rows.time_ms(), row->uuid, row->endpoint, request.accepted};
-  auto removal = removal_of(rows, node, request.accept_loss ? &loss : nullptr);
+  auto removal =
+      removal_of(rows, node, request.accept_loss ? &loss : nullptr, rows.level() >= kFencingLevel);
   if (!removal) return removal.error();
   if (!removal->needing.empty()) {
     auto blocks = some_blocks_of(rows, removal->needing);
