@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "cli/views/machines_view.h"
 #include "cli/views/nodes_view.h"
 
 namespace dfs::cli {
@@ -165,10 +166,14 @@ std::string space_table(const ClusterStatus& status) {
                    {"FULL", Align::right},
                    {"BLOCKS", Align::right},
                    {"BAD", Align::right}});
+  std::vector<const MachineStatus*> machines;
   for (const NodeStatus& node : status.nodes) {
+    machines.push_back(machine_with_node(status.machines, node.view.node));
     add_row(table, std::to_string(node.view.node), state_text(node), space_of(node));
   }
   add_row(table, "all", "", space_of(status));
+  machines.push_back(nullptr);
+  add_machine_columns(table, machines);
   return table.str();
 }
 

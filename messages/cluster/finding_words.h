@@ -13,6 +13,10 @@ inline bool is_at_least(const HealthFinding& finding, std::string_view name) {
   return rank_of_severity(finding.severity) >= rank_of_severity(name);
 }
 
+// The effect of a failed machine or disk, if it is worse than the usual one.
+inline constexpr const char* kWritesMayFail =
+    "Some writes may fail, and the cluster survives fewer failures.";
+
 // "the machine a", "the machines a and b", or "the machines a, b, c and 4 more".
 std::string machines_phrase(const std::vector<std::string>& names);
 // With a capital letter and a full stop.

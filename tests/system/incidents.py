@@ -11,6 +11,7 @@ import time
 
 from administration import browser_at
 from head_setbacks import frozen
+from health import Chat
 from loop_disk import LoopDisk
 from loop_servers import LoopServers
 from marks import mostly_waits
@@ -95,12 +96,17 @@ def incident_one_machine_is_down_then_two_then_the_majority(t):
         return nodes in ({2, 4}, {3, 4}) and min(nodes)
     second = wait_until(partner_of_the_fourth, "a file on two machines that may stop", 120)
     scene.servers.wait_whole()
+    chat = Chat(t)
+    scene.servers.ctl("settings", "set", f"health-webhook={chat.url}", "health-webhook-delay=0s",
+                      "health-webhook-token-file=" + write_bytes(t.path("token"), b"hush"))
     scene.servers.runs[4].end()
     scene.look("one-down", "machine-down", "one more failure may stop", [4], "Start it")
     scene.servers.runs[second].end()
     scene.look("two-down", "files-unreadable", r"\d+ files? cannot be read", [second, 4], "Start",
                red=True)
     wait_until(lambda: scene.admin.api("GET", "health/files").json["files"], "the list of files")
+    wait_until(lambda: any("files-unreadable" in call["began"] for call in chat.calls), "the call")
+    check(all("machine-down/damson" not in call["ended"] for call in chat.calls), f"{chat.calls}")
 
     scene.servers.runs[5 - second].end()
     time.sleep(TICKET_TRUST_SECONDS + 5)  # then the last head refuses other requests with a ticket

@@ -11,9 +11,16 @@ constexpr const char* kFindingsKey = "health-findings";
 
 }  // namespace
 
+KeptFinding KeptFinding::of(const HealthFinding& finding) {
+  return {finding.id,       0,
+          finding.severity, finding.machines,
+          finding.files,    finding.effect == kWritesMayFail};
+}
+
 bool KeptFinding::covers(const HealthFinding& finding) const {
   return finding.id == id && rank_of_severity(finding.severity) <= rank_of_severity(severity) &&
-         std::ranges::includes(machines, finding.machines);
+         std::ranges::includes(machines, finding.machines) && finding.files <= files &&
+         (stops_writes || finding.effect != kWritesMayFail);
 }
 
 Result<HealthRow> told_health(Rows& rows) {

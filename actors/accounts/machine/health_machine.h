@@ -14,12 +14,12 @@ struct KeptFinding {
   int64_t time_ms = 0;
   std::string severity = {};
   std::vector<std::string> machines = {};
+  uint64_t files = 0;
+  bool stops_writes = false;
   bool operator==(const KeptFinding&) const = default;
-  DFS_FIELDS(id, time_ms, severity, machines)
+  DFS_FIELDS(id, time_ms, severity, machines, files, stops_writes)
 
-  static KeptFinding of(const HealthFinding& finding) {
-    return {finding.id, 0, finding.severity, finding.machines};
-  }
+  static KeptFinding of(const HealthFinding& finding);
   // Whether it is this finding, and has neither got worse nor reached another machine.
   bool covers(const HealthFinding& finding) const;
 };

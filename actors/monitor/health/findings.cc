@@ -116,8 +116,8 @@ bool explains(const Incident& cause, const Incident& effect) {
   if (cause.is({vault_behind})) return effect.is({vault_in_doubt});
   if (cause.is({disk_full, head_full}))
     return effect.is({repair_would_not_fit, archive_old, probe_fails, job_fails});
-  if (cause.is({files_lost, files_unreadable, repair_lacks_room}))
-    return effect.is({copies_missing});
+  if (cause.is({files_lost})) return effect.is({blocks_damaged, copies_missing});
+  if (cause.is({files_unreadable, repair_lacks_room})) return effect.is({copies_missing});
   if (!cause.takes_copies() && !cause.is({no_nodes, too_few_machines})) return false;
   return effect.is({copies_missing, writes_refused, archive_old, probe_fails});
 }
@@ -127,6 +127,8 @@ void join_effects(std::list<Incident>& all) {
     std::erase_if(all, [&](const Incident& effect) {
       if (&effect == &cause || !explains(cause, effect)) return false;
       cause.symptoms.insert(cause.symptoms.end(), effect.symptoms.begin(), effect.symptoms.end());
+      if (effect.is({Ailment::blocks_damaged}) && !cause.is_on(effect.subject))
+        cause.machines.push_back(effect.subject);
       return true;
     });
   }
@@ -174,9 +176,17 @@ void word_causes(const Incident& files, HealthFinding& finding) {
     finding.cause =
         as_sentence(machines_phrase(files.machines) + (is_one ? " is down" : " are down"));
     finding.step = is_one ? "Start it." : "Start them.";
-  } else if (causes.size() <= 2) {
-    finding.cause = as_sentence(cause_of(causes[0]) +
-                                (causes.size() == 1 ? "" : ", and " + cause_of(causes[1])));
+  } else if (std::ranges::count(causes, causes[0].ailment, &Incident::ailment) ==
+             std::ssize(causes)) {
+    Incident all = causes[0];
+    all.machines = files.machines;
+    if (causes.size() > 1) all.disk = "a disk";
+    finding.cause = as_sentence(cause_of(all));
+    // The usual steps for a disk offer to replace it, which would lose the files.
+    if (all.is({Ailment::node_down, Ailment::node_unreachable}))
+      finding.step = as_sentence(finding_kind(all.ailment).step);
+  } else if (causes.size() == 2) {
+    finding.cause = as_sentence(cause_of(causes[0]) + ", and " + cause_of(causes[1]));
   } else {
     finding.cause = as_sentence("nodes or disks have failed on " + machines_phrase(files.machines));
   }
@@ -200,7 +210,7 @@ std::string effect_of(const ClusterStatus& status, const Incident& incident) {
     return "some files may be out of reach, and the cluster is counting them";
   if (incident.takes_copies() &&
       (incident.has(Ailment::writes_refused) || incident.has(Ailment::probe_fails)))
-    return "some writes may fail, and the cluster survives fewer failures";
+    return kWritesMayFail;
   const std::string usual = finding_kind(incident.ailment).effect;
   if (usual.ends_with('%')) return usual.substr(0, usual.size() - 1) + margin_of(status);
   return clause_of(usual, incident);

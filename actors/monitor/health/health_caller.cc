@@ -12,6 +12,13 @@ constexpr Duration kLeaderSettles = std::chrono::seconds(3);
 constexpr Backoff kHealthCallPauses(std::chrono::seconds(1), std::chrono::seconds(30));
 constexpr size_t kTestersMax = 64;
 
+// The finding of unreadable files takes in its causes, but they have not ended.
+bool is_taken_in(const lock::KeptFinding& old, const std::vector<HealthFinding>& present) {
+  const auto files = std::ranges::find(present, "files-unreadable", &HealthFinding::code);
+  return files != present.end() && !old.machines.empty() &&
+         std::ranges::includes(files->machines, old.machines);
+}
+
 // Fills in `began` and `ended`. Returns what the webhook knows after this call.
 lock::HealthRow compare_findings(const lock::HealthRow& before, bool sees_all, HealthNews& news) {
   lock::HealthRow after{news.health};
@@ -23,7 +30,8 @@ lock::HealthRow compare_findings(const lock::HealthRow& before, bool sees_all, H
   }
   for (const lock::KeptFinding& old : before.findings) {
     if (std::ranges::count(news.findings, old.id, &HealthFinding::id) > 0) continue;
-    sees_all ? news.ended.push_back(old.id) : after.findings.push_back(old);
+    const bool has_ended = old.id == "no-leader" || (sees_all && !is_taken_in(old, news.findings));
+    has_ended ? news.ended.push_back(old.id) : after.findings.push_back(old);
   }
   // Otherwise the new finding may have taken them in.
   if (news.began.empty()) {

@@ -238,13 +238,15 @@ int explain_subject(Context& context, const std::string& subject) {
   const bool is_node = number.size() < Failure::kIdDigits && not_a_number(number, 1).empty();
   if (!is_path && !is_node) {
     const auto failure = Failures(TicketStore::default_directory()).find(subject);
-    if (failure) return explain_failure(context, *failure);
+    // The name of a machine may look like the beginning of an id.
+    if (failure && subject.size() >= Failure::kIdDigits) return explain_failure(context, *failure);
     if (const MachineList all = machines_if_known(context);
         machine_called(all, subject) != nullptr) {
       const Result<uint64_t> node = number_on_machine(all, subject, WantedRole::node);
       return node ? explain_subject(context, std::to_string(*node))
                   : context.fail("", node.error());
     }
+    if (failure) return explain_failure(context, *failure);
     return context.fail(subject, Error{Code::usage,
                                        "it is neither an absolute path, a node, a task nor the id "
                                        "of one of the last failures on this machine"});

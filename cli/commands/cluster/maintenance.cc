@@ -5,6 +5,7 @@
 #include "broker/config.h"
 #include "cli/commands.h"
 #include "cli/machine_option.h"
+#include "cli/views/machines_view.h"
 #include "cli/views/nodes_view.h"
 
 namespace dfs::cli {
@@ -110,6 +111,8 @@ int list_disks(Context& context, const DiskChoice& choice) {
                    {"TOTAL", Align::right},
                    {"BLOCKS", Align::right},
                    {"NOTE"}});
+  const MachineList machines = context.json() ? MachineList() : machines_if_known(context);
+  std::vector<const MachineStatus*> of_rows;
   for (const NodeId node : nodes) {
     const Result<NodeDisks> found = ask_for_disks(context, {node, {}}, DiskAction::list);
     if (!found) {
@@ -119,12 +122,14 @@ int list_disks(Context& context, const DiskChoice& choice) {
     for (const NodeDisk& disk : found->disks) {
       if (context.json()) context.print(disk_json(node, disk).str());
       const std::string folders = disk.folders.empty() ? "" : "has " + joined(disk.folders, ", ");
+      of_rows.push_back(machine_with_node(machines, node));
       table.add({std::to_string(node), printable(disk.path), disk_state_text(disk.state),
                  printable(disk.disk_class), human_bytes(disk.used_bytes),
                  human_bytes(disk.total_bytes), std::to_string(disk.blocks),
                  printable(disk.trouble.empty() ? folders : disk.trouble)});
     }
   }
+  add_machine_columns(table, of_rows);
   if (!context.json()) context.write(table.str());
   return context.status();
 }

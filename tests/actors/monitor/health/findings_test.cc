@@ -82,6 +82,19 @@ TEST_SUITE("monitor") {
     CHECK(findings[1].severity == "problem");
   }
 
+  TEST_CASE_FIXTURE(FourMachines, "findings: a loss and a firewall each have their own step") {
+    symptoms = {{Ailment::files_lost, "1 file is lost"}, {Ailment::files_unreadable, "2 files"}};
+    for (const NodeId node : {2, 3}) {
+      symptoms.push_back({Ailment::blocks_damaged, "damage", ToldAs::reason, node});
+      symptoms.push_back({Ailment::node_unreachable, "closed", ToldAs::reason, node});
+    }
+    REQUIRE(ids() == "files-lost files-unreadable ");
+    CHECK(findings[0].machines == std::vector<std::string>{"b", "c"});
+    CHECK(findings[1].cause ==
+          "Others cannot connect to the storage node on the machines b and c.");
+    CHECK(findings[1].step.starts_with("Open its port"));
+  }
+
   TEST_CASE_FIXTURE(FourMachines, "findings: the lists have limits, and keep the most severe") {
     for (size_t i = 0; i < kFindingsMax; ++i) {
       symptoms.push_back(

@@ -1,6 +1,7 @@
 // Nodes that nobody reaches, gateways that are silent, and the calls of the webhook.
 #include "actors/monitor/health/health_watch.h"
 
+#include "messages/cluster/finding_words.h"
 #include "tests/actors/monitor/test_monitor.h"
 
 namespace dfs {
@@ -208,6 +209,12 @@ TEST_SUITE("monitor") {
     CHECK(mute.covers(finding));
     SUBCASE("worse") {
       finding.severity = "critical";
+    }
+    SUBCASE("more files") {
+      ++finding.files;
+    }
+    SUBCASE("writes") {
+      finding.effect = kWritesMayFail;
     }
     SUBCASE("spread") {
       finding.machines = {"a", "b"};
