@@ -165,7 +165,9 @@ Task<Result<BlockTarget>> Placement::choose(uint32_t index, std::set<GroupId> sh
       const std::string failed = transfer_.health.describe();
       if (!failed.empty()) text += "; failed nodes: " + failed;
       if (!asked) text += "; the monitor says: " + asked.error().text;
-      co_return Error{Code::unavailable, text + "; see `cluster status`"};
+      // The wait for room may have used up the time.
+      const Code code = asked && told_of_wait_ ? Code::no_space : Code::unavailable;
+      co_return Error{code, text + "; see `cluster status`"};
     }
     DFS_AWAIT(sleep(transfer_.bench.bus, backoff.next()));
     // They may be back; whoever is not fails again quickly. A fresh plan tells about epochs too.

@@ -94,6 +94,7 @@ TEST_SUITE("sim") {
     check_scenario(draw_scenario(135));   // repairs took the room that a new pack needs
     check_scenario(draw_scenario(125));   // a new pack fitted into the node, but into no directory
     check_scenario(draw_scenario(163));   // repairs left a small disk no room for any new pack
+    check_scenario(draw_scenario(398));   // a put that had waited for room said `unavailable`
     check_scenario(draw_scenario(577));   // the simulation did not resume a stopped rebalance
     check_scenario(draw_scenario(785));   // the watch took a surplus copy for a moved one
     check_scenario(draw_scenario(1841));  // a slot that had moved to a dead node waited for it
