@@ -319,6 +319,7 @@ def remove_with_loss(cluster, name):
 
 
 @test
+@about_failures
 def loss_of_both_holders_is_accepted_with_the_second_one(t):
     cluster = t.cluster(storages=4, replicas=2, settings=SETTINGS)
     files = Files(t, cluster, 1, 1 * MIB)

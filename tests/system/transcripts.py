@@ -46,7 +46,7 @@ VARYING = (
     (re.compile(r"\b(?=[0-9a-f]*\d)[0-9a-f]{8,}\b"), "#"),  # checksums and identities
     (re.compile(r"\d{4}-\d\d-\d\d[ T][\d:.+]+"), "#"),
     (re.compile(r"\d+(?:[.:]\d+)*" + UNIT), "#"),
-    (re.compile(r"(?<=ago)\s+(?:ssd|hdd|other)$"), " #"),  # the disk of this machine
+    (re.compile(r"(?<=ago)\s+(?:ssd|hdd|other)\b"), " #"),  # the disk of this machine
     (re.compile(r"\s+"), " "),
 )
 
