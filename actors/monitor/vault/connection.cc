@@ -117,12 +117,17 @@ Task<Result<void>> VaultConnection::confirm_claim(OpenVault open, bool thorough)
   if (!thorough) co_return Result<void>();
   VaultPoint before = std::max(open.row.point, {open.row.writer});
   if (before.time_ms > 0) --before.time_ms;  // so the list has the newest point too
-  const auto list = [after = vault::point_name(before)](vault::Store& store) {
-    return store.list(vault::kPoints, after);
-  };
-  DFS_AWAIT_VALUE(vault::NamePage page, open.call(list));
-  if (page.names.empty()) co_return DFS_AWAIT(confirm_newest_point(&head_, &open));
-  co_return DFS_AWAIT(confirm_points(&open, std::move(page.names)));
+  // A page may end right after the newest point.
+  const std::string first = vault::point_name(before);
+  for (std::string after = first; !after.empty();) {
+    const auto list = [after](vault::Store& store) { return store.list(vault::kPoints, after); };
+    DFS_AWAIT_VALUE(vault::NamePage page, open.call(list));
+    if (page.names.empty() && after == first)
+      co_return DFS_AWAIT(confirm_newest_point(&head_, &open));
+    after = page.more ? page.names.back() : "";
+    DFS_AWAIT_OK(confirm_points(&open, std::move(page.names)));
+  }
+  co_return Result<void>();
 }
 
 // A server from the past has the claim of its future, and its log soon has the same numbers.

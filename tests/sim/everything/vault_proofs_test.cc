@@ -43,6 +43,12 @@ struct HarmedVault : VaultRig {
 }  // namespace
 
 TEST_SUITE("sim") {
+  TEST_CASE_FIXTURE(HarmedVault, "a cluster from the past finds its future on the next page") {
+    bucket.habits.page_entries = 1;
+    begin();
+    CHECK(VaultOrdeal(site.stage, bucket, site.drill).return_to_past());
+  }
+
   TEST_CASE_FIXTURE(HarmedVault,
                     "a cluster from the past stops, and resumes without a first copy") {
     site.put("/old", noise_of(1));
