@@ -155,7 +155,8 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
              [this] { return own_status(); }),
       setting_requests(leadership, {live_settings, machine.lock_rows(),
                                     [this] { return authority.asker().user; },
-                                    [this] { return health.gateways.settings(); }}),
+                                    [this] { return health.gateways.settings(); },
+                                    [this] { return health.gateways.is_complete(); }}),
       trials(leadership, live_settings),
       trends(leadership, disk_, [this] { return status.requests_about_files(); }) {
   renew_reign();

@@ -55,12 +55,14 @@ def check_refusals(cluster):
 
 def check_gateways(t, cluster):
     hook = Webhook(t, "hook")
+    cluster.lead(1)  # a new leader knows no gateway yet
     cluster.ctl("settings", "set", "s3-webhook", hook.setting, "s3-webhook-token=hook=@-",
                 f"s3-webhook-ca={hook.certificate}", "s3-public=false", given=TOKEN.encode())
     os.unlink(hook.certificate)
-    cluster.start(4)
     public = statement("Allow", "*", "s3:GetObject")
-    for number in (4, 1):
+    for number in (3, 2, 4, 1):
+        if number == 4:
+            cluster.start(4)
         s3 = S3(cluster.url(number, "s3"), cluster.welcome["access key"],
                 cluster.welcome["secret key"])
         s3.put("/box", wanted=None)

@@ -10,6 +10,9 @@ namespace dfs {
 
 namespace {
 
+// A gateway reports each second, and the first tick may come at once.
+constexpr Duration kAllGatewaysReport = std::chrono::seconds(3);
+
 // The key of the gateway of a server begins with "storage/N:".
 NodeId node_in_key(std::string_view key) {
   constexpr std::string_view kPrefix = "storage/";
@@ -93,7 +96,9 @@ void GatewayRoll::note(const std::string& name, Known heard, const ReportGateway
 }
 
 void GatewayRoll::tick(Duration step) {
+  led_ += step;
   if (!head_.service.serving()) {
+    led_ = {};
     gateways_.clear();
     strangers_.clear();
   }
@@ -167,6 +172,10 @@ SymptomList GatewayRoll::add_to(ClusterStatus& status) const {
     for (Symptom& symptom : symptoms_in(node)) found.push_back(std::move(symptom));
   }
   return found;
+}
+
+bool GatewayRoll::is_complete() const {
+  return led_ >= kAllGatewaysReport || head_.settings.unreachable_after == Duration::zero();
 }
 
 std::vector<DaemonSettings> GatewayRoll::settings() const {

@@ -30,6 +30,8 @@ class GatewayRoll {
   // Adds the gateways to a status that has its nodes. Returns what is wrong with the doors.
   SymptomList add_to(ClusterStatus& status) const;
   std::vector<DaemonSettings> settings() const;
+  // False while this leader is so new that a running gateway may not have reported yet.
+  bool is_complete() const;
 
  private:
   struct Known {
@@ -56,6 +58,7 @@ class GatewayRoll {
   const World world_;
   std::map<std::string, Known> gateways_;      // by name
   std::map<std::string, Duration> strangers_;  // by IP address: how long each is silent
+  Duration led_ = {};
 };
 
 }  // namespace dfs

@@ -10,6 +10,7 @@ namespace {
 
 constexpr size_t kListersMax = 64;
 constexpr Duration kOwnSettingsWithin = std::chrono::seconds(2);
+constexpr Duration kLookForGateways = std::chrono::milliseconds(100);
 constexpr uint64_t kSettingsVersionMask = (uint64_t{1} << 48) - 1;  // JavaScript reads it exactly
 
 Error no_catalog() {
@@ -91,11 +92,24 @@ void SettingRequests::on(const Envelope& envelope, const ChangeSettings& request
   scope_.spawn(answer_change(origin_of(envelope), request, world_.asker()));
 }
 
+// A name that no setting has is a pattern.
+bool SettingRequests::concerns_gateways(const ChangeSettings& request) const {
+  const std::vector<SettingView>& declared = head_.settings.catalog->declared();
+  return std::ranges::any_of(request.changes, [&](const SettingChange& change) {
+    const auto view = std::ranges::find(declared, change.name, &SettingView::name);
+    return view == declared.end() || view->role == "gateway";
+  });
+}
+
 Task<void> SettingRequests::answer_change(Envelope origin, ChangeSettings request,
                                           std::string user) {
   const Result<Outcome> outcome = DFS_AWAIT(change(origin, request, user));
   changing_ = false;
   world_.live.refresh();
+  // The client waits next for each gateway that this leader lists.
+  while (outcome && concerns_gateways(request) && head_.works() && !world_.knows_all_gateways()) {
+    DFS_AWAIT(sleep(head_.bus, kLookForGateways));
+  }
   head_.service.answer(origin, outcome);
 }
 

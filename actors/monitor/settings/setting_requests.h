@@ -17,6 +17,7 @@ class SettingRequests {
     Table& rows;                         // of the lock actor
     std::function<std::string()> asker;  // the user of the request that is being received
     std::function<std::vector<DaemonSettings>()> gateways;
+    std::function<bool()> knows_all_gateways;
   };
   SettingRequests(const Leadership& head, World world) : head_(head), world_(std::move(world)) {}
 
@@ -29,6 +30,7 @@ class SettingRequests {
   Task<void> ask_head(MemberId head);
   void answer_lists();
   Result<SettingList> list(const std::vector<DaemonSettings>& heads) const;
+  bool concerns_gateways(const ChangeSettings& request) const;
   Task<void> answer_change(Envelope origin, ChangeSettings request, std::string user);
   Task<Result<Outcome>> change(Envelope origin, ChangeSettings request, std::string user);
 
