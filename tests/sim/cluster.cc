@@ -125,6 +125,7 @@ void Cluster::add_head(uint32_t number) {
     settings.growth = options_.growth;
     settings.repair_after = options_.repair_after;
     settings.unreachable_after = options_.unreachable_after;
+    settings.probe_log_after = options_.probe_log_after;
     settings.digest_period = options_.digest_period;
     settings.upload_lease = options_.upload_lease;
     settings.mount_lease = options_.mount_lease;

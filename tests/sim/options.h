@@ -52,6 +52,7 @@ struct Options {
   Duration pause_max = std::chrono::milliseconds(150);   // of a client between two operations
 
   Duration unreachable_after = {};  // 0: the heads watch only heartbeats
+  Duration probe_log_after = {};
   Duration repair_after = std::chrono::seconds(10);
   Duration digest_period = std::chrono::seconds(5);
   Duration upload_lease = std::chrono::seconds(20);

@@ -43,6 +43,22 @@ struct HarmedVault : VaultRig {
 }  // namespace
 
 TEST_SUITE("sim") {
+  TEST_CASE("the probes of an idle log add no point to the vault") {
+    Scenario scenario = calm_scenario(1, 24h, 0);
+    scenario.options.unreachable_after = 10s;
+    scenario.options.probe_log_after = 20s;
+    VaultRig rig(scenario);
+    rig.begin();
+    rig.site.stage.world.run_for(3min);
+    const LogIndex applied = rig.site.status().applied;
+    const auto points = rig.bucket.count_requests("PUT points/");
+    REQUIRE(points > 0);
+    rig.site.stage.world.run_for(70s);
+    CHECK(rig.site.status().applied >= applied + 3);
+    CHECK(rig.bucket.count_requests("PUT points/") == points);
+    CHECK(rig.site.status().vault.current);
+  }
+
   TEST_CASE_FIXTURE(HarmedVault, "a cluster from the past finds its future on the next page") {
     bucket.habits.page_entries = 1;
     begin();

@@ -40,7 +40,8 @@ inline Scenario calm_scenario(uint64_t seed, Duration history, uint64_t capacity
 // One cluster that uses the bucket.
 struct Site {
   Site(SimBucket& bucket, uint64_t seed, Duration history = 24h, uint64_t capacity = 0)
-      : stage(calm_scenario(seed, history, capacity)), drill(stage, bucket, 24h) {}
+      : Site(bucket, calm_scenario(seed, history, capacity)) {}
+  Site(SimBucket& bucket, const Scenario& scenario) : stage(scenario), drill(stage, bucket, 24h) {}
   ~Site() {
     for (const std::string& fault : stage.findings.faults) FAIL_CHECK(fault);
   }
@@ -107,6 +108,7 @@ struct Site {
 // The bucket comes first, because the heads use it until they end.
 struct VaultRig {
   explicit VaultRig(Duration history = 24h) : site(bucket, 1, history) { site.start(); }
+  explicit VaultRig(const Scenario& scenario) : site(bucket, scenario) { site.start(); }
   void begin(AddVault request = {}) {
     if (request.every_ms == 0) request.every_ms = 1000;
     REQUIRE(site.drill.add(request));

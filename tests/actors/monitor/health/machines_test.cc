@@ -128,6 +128,24 @@ TEST_SUITE("monitor") {
     CHECK(cluster.status().health == "ok");
   }
 
+  TEST_CASE("a probe that the log does not store is a symptom, until it does") {
+    LabelledCluster cluster;
+    const auto is_told = [&] {
+      return cluster.status().reason.find("have not stored an entry") != std::string::npos;
+    };
+    cluster.pass(60s);
+    REQUIRE(cluster.ask(MakeDir{"/last"}).ok());
+    cluster.bus.run_mode = FakeBus::RunMode::queued;
+    cluster.pass(45s);
+    CHECK_FALSE(is_told());
+    cluster.pass(10s);
+    CHECK(is_told());
+    cluster.bus.run_mode = FakeBus::RunMode::immediate;
+    while (!cluster.bus.jobs.empty()) cluster.bus.run_job();
+    cluster.pass(2s);
+    CHECK_FALSE(is_told());
+  }
+
   TEST_CASE("a head fetches the logs of 64 nodes at a time") {
     LabelledCluster cluster;
     CHECK(cluster.ask(GetMachineLog{0}).ok());
