@@ -1,6 +1,7 @@
 #include "broker/keys.h"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -30,6 +31,7 @@ constexpr const char* kNextSecret = "/next.key";
 constexpr const char* kNextPublic = "/next.pub";
 constexpr const char* kPreviousPublic = "/previous.pub";
 constexpr const char* kEndorsements = "/endorsements";
+constexpr const char* kSealingRing = "/sealing.ring";
 
 constexpr mode_t kOwnerOnly = 0600;
 constexpr mode_t kEverybody = 0644;
@@ -109,7 +111,7 @@ Result<std::string> read_secret(const std::string& path) {
                       "if nobody did, run chmod 600 " +
                           path + ", else make new keys");
   }
-  char buffer[1024];
+  char buffer[8192];  // the longest secret is a full ring
   const ssize_t size = ::read(file.get(), buffer, sizeof buffer);
   if (size < 0) return system_error(path, "cannot read it");
   // It may have been copied with other line ends.
@@ -336,6 +338,39 @@ Result<void> drop_previous_key(const std::string& directory) {
   const std::string path = directory + kPreviousPublic;
   if (::unlink(path.c_str()) != 0) return system_error(path, "cannot remove it");
   return sync_directory_of(path);
+}
+
+Result<SealingKeys> load_sealing_keys(const std::string& directory) {
+  const Result<KeyPair> present = load_key_pair(directory + kSealingKeyFile);
+  if (present.code() == Code::not_found) return SealingKeys();
+  DFS_CHECK(present);
+  const Result<std::string> text = read_secret(directory + kSealingRing);
+  if (text.code() == Code::not_found) return SealingKeys(present->secret_key);
+  DFS_CHECK(text);
+  std::istringstream lines(*text);
+  std::vector<Blob> ring;
+  for (std::string key; lines >> key;) ring.push_back({key});
+  const SealingKeys keys(present->secret_key, ring);
+  if (keys.all().size() <= kSealingKeysMax && std::ranges::all_of(keys.all(), is_public_key))
+    return keys;
+  return file_error(Code::corrupt, directory + kSealingRing,
+                    "it must have up to 64 lines of 64 hex digits; copy it from another head");
+}
+
+// The ring comes first. So no crash loses the key that sealing.key had.
+Result<void> save_sealing_keys(const std::string& directory, const SealingKeys& keys) {
+  const File lock(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (lock.get() < 0 || ::flock(lock.get(), LOCK_EX) != 0)
+    return system_error(directory, "cannot lock it");
+  DFS_VALUE(const SealingKeys before, load_sealing_keys(directory));
+  DFS_VALUE(const std::string public_key, public_key_of(keys.present()));
+  SealingKeys all = keys;
+  all.learn(before);
+  std::string text;
+  for (const Blob& key : all.ring()) text += key.bytes + "\n";
+  if (!text.empty()) DFS_CHECK(write_over(directory + kSealingRing, text, kOwnerOnly));
+  return write_over(directory + kSealingKeyFile, secret_file_text({public_key, keys.present()}),
+                    kOwnerOnly);
 }
 
 }  // namespace dfs

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "messages/result.h"
+#include "messages/sealing_keys.h"
 
 namespace dfs {
 
@@ -56,5 +57,11 @@ Result<ClusterKeys> load_cluster_keys(const std::string& directory);
 Result<KeyPair> make_next_keys(const std::string& directory);
 Result<void> take_next_keys(const std::string& directory);
 Result<void> drop_previous_key(const std::string& directory);
+
+// `sealing.key` has the present key, and `sealing.ring` has all. Empty without the first file.
+inline constexpr const char* kSealingKeyFile = "/sealing.key";
+Result<SealingKeys> load_sealing_keys(const std::string& directory);
+// It drops no key that the directory has. Several processes may call it at once.
+Result<void> save_sealing_keys(const std::string& directory, const SealingKeys& keys);
 
 }  // namespace dfs

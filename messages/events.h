@@ -14,7 +14,8 @@
 // grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended, heads-outdated,
 // file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed,
 // head-keys-given, head-keys-changed, keys-exported, keys-saved, join-token-removed,
-// snapshot-schedule-set, snapshot-schedule-removed, mounts-fenced, files-given-up.
+// snapshot-schedule-set, snapshot-schedule-removed, mounts-fenced, files-given-up,
+// sealing-key-changed.
 // Of maintenance: node-maintenance-began, node-maintenance-ended, pool-retired.
 // Of the vault: vault-set, vault-removed, vault-pool-set, vault-taken-over, vault-restored,
 // vault-resumed, vault-restore-began, vault-restore-ended, vault-healed.

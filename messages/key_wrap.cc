@@ -33,6 +33,13 @@ WrappingKey derived(std::string_view key, std::string_view purpose) {
   return {0, std::move(bytes)};
 }
 
+WrappingKey derived_from_each(const SealingKeys& keys, std::string_view purpose, KeyId id = 0) {
+  WrappingKey key{id, derived(keys.present(), purpose).bytes};
+  for (const std::string& other : keys.others())
+    key.others.push_back(derived(other, purpose).bytes);
+  return key;
+}
+
 // The key's id is part of what is wrapped, so that it cannot be exchanged either.
 std::string context_of(KeyId id, std::string_view purpose) {
   return number(id).append(purpose);
@@ -69,10 +76,12 @@ Result<std::string> unwrap(const WrappingKey& key, std::string_view purpose,
   const std::string_view nonce = wrapped.substr(kIdBytes, kNonce);
   const std::string_view sealed = wrapped.substr(kIdBytes + kNonce);
   std::string secret(wrapped.size() - kWrapBytes, '\0');
-  const int opened = crypto_aead_xchacha20poly1305_ietf_decrypt(
-      bytes_of(secret), nullptr, nullptr, bytes_of(sealed), sealed.size(), bytes_of(context),
-      context.size(), bytes_of(nonce), bytes_of(key.bytes));
-  if (opened != 0) return wrong;
+  const auto opens = [&](const std::string& bytes) {
+    return crypto_aead_xchacha20poly1305_ietf_decrypt(
+               bytes_of(secret), nullptr, nullptr, bytes_of(sealed), sealed.size(),
+               bytes_of(context), context.size(), bytes_of(nonce), bytes_of(bytes)) == 0;
+  };
+  if (!opens(key.bytes) && std::ranges::none_of(key.others, opens)) return wrong;
   return secret;
 }
 
@@ -96,16 +105,16 @@ WrappingKey key_of_paths(std::string_view object_key) {
   return derived(object_key, "zdfs key of paths 1");
 }
 
-WrappingKey server_key_of(std::string_view secret) {
-  return {kServerKeyId, derived(secret, "zdfs server key 1").bytes};
+WrappingKey server_key_of(const SealingKeys& secret) {
+  return derived_from_each(secret, "zdfs server key 1", kServerKeyId);
 }
 
-WrappingKey key_of_keys(std::string_view secret) {
-  return derived(secret, "zdfs key of keys 1");
+WrappingKey key_of_keys(const SealingKeys& secret) {
+  return derived_from_each(secret, "zdfs key of keys 1");
 }
 
-WrappingKey key_of_archive(std::string_view secret) {
-  return derived(secret, "zdfs key of the archive 1");
+WrappingKey key_of_archive(const SealingKeys& secret) {
+  return derived_from_each(secret, "zdfs key of the archive 1");
 }
 
 }  // namespace dfs

@@ -13,6 +13,7 @@
 
 #include "messages/result.h"
 #include "messages/seal.h"
+#include "messages/sealing_keys.h"
 #include "messages/secure_random.h"
 
 namespace dfs {
@@ -23,7 +24,8 @@ KeyId make_key_id(const RandomBytes& random);
 // A key of a pool, bare; or any other that wraps, then of id 0.
 struct WrappingKey {
   KeyId id = 0;
-  std::string bytes;  // kKeyBytes
+  std::string bytes;                     // kKeyBytes
+  std::vector<std::string> others = {};  // unwrap() tries these too
 };
 
 std::string wrap(const WrappingKey& key, std::string_view purpose, std::string_view secret,
@@ -42,9 +44,9 @@ std::string path_purpose(ObjectId object);
 
 // A key for one use, from one for another. It tells nothing of that.
 WrappingKey key_of_paths(std::string_view object_key);
-WrappingKey key_of_keys(std::string_view secret);
-WrappingKey key_of_archive(std::string_view secret);
-WrappingKey server_key_of(std::string_view secret);  // its id is kServerKeyId
+WrappingKey key_of_keys(const SealingKeys& secret);
+WrappingKey key_of_archive(const SealingKeys& secret);
+WrappingKey server_key_of(const SealingKeys& secret);  // its id is kServerKeyId
 
 // Opens a secret that is wrapped with the key of a pool.
 using Unwrap =

@@ -8,6 +8,7 @@
 #include "actors/accounts/outside/outside.h"
 #include "broker/bus.h"
 #include "messages/crypto/password.h"
+#include "messages/sealing_keys.h"
 #include "messages/secure_random.h"
 
 namespace dfs::lock {
@@ -29,7 +30,7 @@ struct AccountSettings {
   uint64_t events_entries_max = 500'000;
   // Chance that nobody can guess, for keys and passwords.
   RandomBytes random_bytes = secure_random;
-  std::string key_of_keys = {};  // wraps the secrets of access keys; the same on every head
+  SealingKeys key_of_keys = {};  // wraps the secrets of access keys; the same on every head
   OutsideLogIns outside = {};
 
   int64_t ticket_ms() const { return ticket_lasts / std::chrono::milliseconds(1); }

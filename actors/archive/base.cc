@@ -47,7 +47,7 @@ Task<Result<void>> BaseWriter::begin(Replica& replica) {
   DFS_CO_VALUE(checkpoint_, std::move(checkpoint));
   const RecordHead first{RecordKind::base, tools_.cluster, incarnation_, checkpoint_->at};
   progress_ = std::make_shared<Progress>(
-      Progress{tools_.disk, checkpoint_->directory, first, Sealer(tools_.key, tools_.random)});
+      Progress{tools_.disk, checkpoint_->directory, first, Sealer(tools_.key(), tools_.random)});
   co_return Result<void>();
 }
 

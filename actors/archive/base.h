@@ -15,9 +15,10 @@ namespace dfs::archive {
 struct Tools {
   Bus& bus;
   Disk& disk;
-  WrappingKey key;
+  const SealingKeys& secret;  // it may change at any wait
   RandomBytes random;
   std::string cluster;
+  WrappingKey key() const { return key_of_archive(secret); }
 };
 
 // Gives the bytes of a new base, part by part. The checkpoint lives as long as this object.

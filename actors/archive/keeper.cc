@@ -135,7 +135,8 @@ Task<Result<void>> Keeper::catch_up() {
 
 Task<Result<void>> Keeper::append(LogEntries entries, uint64_t hash) {
   const bool is_long = log_ && log_->bytes >= duty_.settings.log_file_bytes;
-  if (std::exchange(ends_log_, false) || is_long || !log_) DFS_AWAIT_OK(begin_log());
+  const bool has_present_key = log_ && log_->sealer->has_key(duty_.tools.key());
+  if (std::exchange(ends_log_, false) || is_long || !has_present_key) DFS_AWAIT_OK(begin_log());
   const LogEntry& last = *entries.back();
   const RecordHead head{.kind = RecordKind::piece,
                         .at = {last.index, last.term, last.time_ms, hash}};
@@ -159,7 +160,7 @@ Task<Result<void>> Keeper::begin_log() {
   DFS_AWAIT_VALUE(catalog_, node_.list());
   if (catalog_.bases.empty()) co_return Error{Code::not_found, "the node has lost its archive"};
   log_ = OpenLog{log_name({incarnation_, index_ + 1}, duty_.replica.term(), ++duty_.files),
-                 std::make_shared<Sealer>(duty_.tools.key, duty_.tools.random)};
+                 std::make_shared<Sealer>(duty_.tools.key(), duty_.tools.random)};
   co_return Result<void>();
 }
 

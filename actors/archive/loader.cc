@@ -50,10 +50,10 @@ FileReader::FileReader(const Tools& tools, NodeArchive node, std::string name)
     : tools_(tools),
       node_(std::move(node)),
       name_(std::move(name)),
-      unsealer_(std::make_shared<Unsealer>(tools.key)) {}
+      unsealer_(std::make_shared<Unsealer>(tools.key())) {}
 
 FileReader::FileReader(const Tools& tools, std::string path)
-    : tools_(tools), name_(std::move(path)), unsealer_(std::make_shared<Unsealer>(tools.key)) {}
+    : tools_(tools), name_(std::move(path)), unsealer_(std::make_shared<Unsealer>(tools.key())) {}
 
 Error FileReader::failed(Error error) const {
   error.text = name_ + (node_ ? " on " + node_->address() : "") + ": " + error.text;

@@ -40,6 +40,7 @@ class Sealer {
  public:
   Sealer(WrappingKey key, RandomBytes random) : key_(std::move(key)), random_(std::move(random)) {}
   std::string seal(const Record& record);
+  bool has_key(const WrappingKey& key) const { return key.bytes == key_.bytes; }
 
  private:
   const WrappingKey key_;

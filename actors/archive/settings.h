@@ -7,13 +7,14 @@
 
 #include "actors/table.h"
 #include "broker/bus.h"
+#include "messages/sealing_keys.h"
 
 namespace dfs::archive {
 
 struct Settings {
   bool kept = false;
   bool tells_nodes = false;  // how far the log has come (HeadsMark); a restore needs it
-  std::string secret = {};   // the same on every head; empty: anybody can read the archive
+  SealingKeys secret = {};   // the same on every head; empty: anybody can read the archive
   Duration piece_period = std::chrono::seconds(2);
   // An older archive makes health "degraded", and nodes delete blocks without it.
   Duration patience = std::chrono::seconds(60);

@@ -33,6 +33,7 @@ dfs_library(dfs_client
   operations/heads.cc
   invite.cc
   key_change.cc
+  sealing_change.cc
   operations/links.cc
   operations/locate.cc
   operations/namespace.cc
@@ -139,6 +140,7 @@ dfs_part(dfs_client cold OPTIONS ${DFS_COLD} SOURCES
   access_keys.cc assembly audit_log.cc capacity.cc cluster_settings.cc diagnosis.cc
   expiry_preview.cc fsck.cc group_shapes.cc groups.cc homes.cc inventory.cc invite.cc list_
   key_change.cc
+  sealing_change.cc
   maintenance.cc people_records.cc rebuild.cc snapshot_lists.cc survey.cc user_import.cc
   operations/administration.cc operations/events.cc operations/heads.cc operations/users.cc
   machines/ recovery/ trees/)

@@ -10,13 +10,11 @@ namespace {
 // Of the monitor's log, what concerns who may do what.
 bool is_of_audit(const Event& event) {
   static const std::set<std::string> topics = {
-      "node-joined",       "node-removed",       "loss-accepted",
-      "join-token-made",   "join-rule-set",      "denied",
-      "grant-key-added",   "head-keys-given",    "keys-exported",
-      "keys-saved",        "join-token-removed", "vault-set",
-      "vault-removed",     "vault-pool-set",     "vault-restored",
-      "head-keys-changed", "vault-resumed",      "vault-restore-began",
-      "files-given-up"};
+      "node-joined",         "node-removed",   "loss-accepted",       "join-token-made",
+      "join-rule-set",       "denied",         "grant-key-added",     "head-keys-given",
+      "keys-exported",       "keys-saved",     "join-token-removed",  "vault-set",
+      "vault-removed",       "vault-pool-set", "vault-restored",      "head-keys-changed",
+      "sealing-key-changed", "vault-resumed",  "vault-restore-began", "files-given-up"};
   return event.actor != kLogActor || topics.contains(event.topic);
 }
 

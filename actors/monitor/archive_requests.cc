@@ -137,7 +137,7 @@ Result<FormerList> ArchiveRequests::former_files(Rows& rows, const ListFormer& r
 
 Result<ObjectFactsList> ArchiveRequests::object_facts(Rows& rows, const DescribeObjects& request,
                                                       const Requester&) const {
-  return describe_objects(rows, head_.cluster, head_.settings.archive.secret, request);
+  return describe_objects(rows, head_.cluster, head_.settings.archive.secret.first(), request);
 }
 
 Result<RebuildStatus> ArchiveRequests::rebuild_status(Rows& rows, const GetRebuild&,

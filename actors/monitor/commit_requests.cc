@@ -100,7 +100,7 @@ Result<bool> CommitRequests::prepare_pack(StoredPack& pack) {
   if (const char* const why = pack.invalid()) return Error{Code::malformed, why};
   DFS_CHECK(
       grants_.check_upload_of(authority_.asker(), pack.object.layout.object, pack.object.grant));
-  DFS_VALUE(const bool changed, end_transit(head_.settings.transit_key(), pack));
+  DFS_VALUE(const bool changed, end_transit(head_.settings.transit_keys(), pack));
   if (!pack.is_encrypted()) return changed;
   CommitFile sealed = upload_of(pack);
   sealed.seal.cipher = Cipher::aes_256_gcm;

@@ -43,7 +43,7 @@ void KeyRequests::on(const Envelope& envelope, const OpenPack& request) {
   OpenedPack reply{grants_.make(request.object, BlockRight::read, authority_.asker()), request.key};
   if (is_in_transit(request.key)) {
     const Result<Blob> key =
-        out_of_transit(head_.settings.transit_key(), request.object, request.key);
+        out_of_transit(head_.settings.transit_keys(), request.object, request.key);
     reply.key = key ? *key : Blob();
   } else if (request.key.bytes.size() != kKeyBytes) {
     Rows rows(head_.table);
@@ -56,7 +56,7 @@ void KeyRequests::on(const Envelope& envelope, const OpenPack& request) {
 
 void KeyRequests::on(const Envelope& envelope, const ImportPack& request) {
   ImportPack prepared = request;
-  const Result<bool> changed = end_transit(head_.settings.transit_key(), prepared.pack);
+  const Result<bool> changed = end_transit(head_.settings.transit_keys(), prepared.pack);
   if (!changed) return head_.service.refuse(envelope, changed.error());
   *changed ? head_.service.change_with(envelope, ImportPack::kType, encode(prepared))
            : head_.service.change(envelope);

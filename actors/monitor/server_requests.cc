@@ -5,6 +5,7 @@
 #include "actors/common/examination.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/leader/examining.h"
+#include "actors/monitor/rows/sealing_row.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/join_token.h"
 #include "messages/crypto/saved_keys.h"
@@ -38,11 +39,30 @@ Result<Server> find_server(Rows& rows, const MonitorSettings& settings, std::str
 }
 
 // No row has this key. So it needs no owner, and it ends when the node is removed.
-std::string gateway_key_of(const Server& server, const HeadKeys& keys) {
+Blob gateway_key_by(const std::string& secret, const Server& server) {
+  return {"storage/" + std::to_string(server.node) + ":" +
+          to_hex(hmac_sha256(secret, "zdfs gateway of a server 1 " + server.row.key))};
+}
+
+Blob gateway_key_of(const Server& server, const HeadKeys& keys) {
   const Blob& secret =
       keys.sealing_secret.bytes.empty() ? keys.cluster_secret : keys.sealing_secret;
-  return "storage/" + std::to_string(server.node) + ":" +
-         to_hex(hmac_sha256(secret.bytes, "zdfs gateway of a server 1 " + server.row.key));
+  return gateway_key_by(secret.bytes, server);
+}
+
+// These count until the cluster's key changes too, which restarts each server. Until then a thief
+// counts as a head anyway.
+Result<std::vector<Blob>> former_gateway_keys(Rows& rows, const Server& server,
+                                              const HeadKeys& keys) {
+  std::vector<Blob> valid;
+  DFS_VALUE(const auto row, rows.get<SealingRow>(keys::kSealing));
+  for (const std::string& secret : sealing_keys_of(keys).others()) {
+    const RetiredSealingKey* const retired =
+        row ? row->find_retired(sealing_id_of(secret)) : nullptr;
+    if (retired == nullptr || std::ranges::count(keys.cluster_keys, retired->cluster_key) > 0)
+      valid.push_back(gateway_key_by(secret, server));
+  }
+  return valid;
 }
 
 ClusterCard card_of(const std::vector<Member>& heads, const HeadKeys& keys) {
@@ -118,7 +138,9 @@ void ServerRequests::on(const Envelope& envelope, const GetServerDuty& request) 
                        DFS_VALUE(const Server server, find_server(rows, head_.settings, name));
                        const std::vector<Member>& heads = head_.replica.members().members;
                        ServerDuty duty{card_of(heads, head_.settings.head_keys),
-                                       {gateway_key_of(server, head_.settings.head_keys)}};
+                                       gateway_key_of(server, head_.settings.head_keys)};
+                       DFS_VALUE(duty.former_gateway_keys,
+                                 former_gateway_keys(rows, server, head_.settings.head_keys));
                        for (const Member& head : heads) {
                          if (head.standing == Standing::voter) ++duty.heads;
                        }
@@ -225,7 +247,11 @@ void ServerRequests::on(const Envelope& envelope, const ChangeKeys& request) {
 bool ServerRequests::is_server_gateway(const std::string& shown) const {
   Rows rows(head_.table);
   const Result<Server> server = find_server(rows, head_.settings, shown);
-  return server && same_secret(gateway_key_of(*server, head_.settings.head_keys), shown);
+  if (!server) return false;
+  const auto is_shown = [&](const Blob& key) { return same_secret(key.bytes, shown); };
+  if (is_shown(gateway_key_of(*server, head_.settings.head_keys))) return true;
+  const auto former = former_gateway_keys(rows, *server, head_.settings.head_keys);
+  return former && std::ranges::any_of(*former, is_shown);
 }
 
 void ServerRequests::on(const Envelope& envelope, const ExamineMachine& request) {

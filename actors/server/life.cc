@@ -61,6 +61,7 @@ std::optional<Step> Life::next() {
   if (due_.empty()) return std::nullopt;
   const Step step = due_.extract(due_.begin()).value();
   if (step == Step::save) saved_ = encode(state());
+  if (step == Step::open_doors && door_key_.bytes.empty()) door_key_ = state().gateway_key;
   return step;
 }
 
@@ -209,7 +210,8 @@ void Life::follow(const ServerDuty& duty) {
     want(Step::open_doors);
   } else {
     if (encode(card_) != encode(duty.card)) want(Step::publish_card);
-    if (state().gateway_key != duty.gateway_key)
+    if (door_key_ != duty.gateway_key &&
+        std::ranges::count(duty.former_gateway_keys, door_key_) == 0)
       anew_when_saved_ = "the gateway of this server has a new key";
   }
   remember(duty);

@@ -137,6 +137,7 @@ class Life {
   HeadKeys given_keys_;
   bool changes_keys_ = false;
   MemberId listed_head_ = 0;  // for this server
+  Blob door_key_;             // with which its gateway has started
   std::string door_trouble_;
   std::string shape_;
   std::string told_shape_;

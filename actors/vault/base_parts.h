@@ -7,7 +7,7 @@ namespace dfs::vault {
 
 class BaseParts {
  public:
-  BaseParts(std::string_view secret, Disk& disk, const std::string& directory)
+  BaseParts(const SealingKeys& secret, Disk& disk, const std::string& directory)
       : unsealer_(key_of_archive(secret)), unpacker_(disk, directory) {}
 
   Result<void> add(std::string_view part) {

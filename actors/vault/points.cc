@@ -80,6 +80,8 @@ Result<FoundPoint> PointReader::find(int64_t until_ms, uint64_t timeline) {
     if (point) return FoundPoint{*name, std::move(*point)};
     // The list may still show a point that was pruned.
     if (point.code() == Code::not_found) continue;
+    if (point.code() == Code::corrupt)
+      point.error().text += ", or this kit is older than a change of the sealing key";
     return with_advice(point.error(), name->writer, name->index);
   }
   const std::string lack = oldest_ms == INT64_MAX
@@ -107,7 +109,7 @@ std::string PointReader::way_back(uint64_t writer, LogIndex before) const {
   return "";
 }
 
-Result<void> PointReader::unpack_base(const Chain& chain, std::string_view secret, Disk& disk,
+Result<void> PointReader::unpack_base(const Chain& chain, const SealingKeys& secret, Disk& disk,
                                       const std::string& directory) {
   BaseParts base(secret, disk, directory);
   for (uint32_t part = 0; part < chain.parts; ++part) {
@@ -118,7 +120,7 @@ Result<void> PointReader::unpack_base(const Chain& chain, std::string_view secre
   return base.finish();
 }
 
-Result<void> PointReader::load(const Point& point, std::string_view secret, Replay& replay,
+Result<void> PointReader::load(const Point& point, const SealingKeys& secret, Replay& replay,
                                Disk& disk, const std::string& directory) {
   const Chain& chain = point.chain;
   if (Result<void> unpacked = unpack_base(chain, secret, disk, directory); !unpacked) {

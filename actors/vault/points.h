@@ -29,7 +29,7 @@ class PointReader {
   Result<std::vector<VaultTimeline>> timelines();
   // Replaces the table by that of the point. The files of the base pass through `directory`. If a
   // key is missing or damaged, the error names the newest point that does without it.
-  Result<void> load(const Point& point, std::string_view secret, Replay& replay, Disk& disk,
+  Result<void> load(const Point& point, const SealingKeys& secret, Replay& replay, Disk& disk,
                     const std::string& directory);
 
   // Repeats `work` while it is `unavailable`, for about two minutes.
@@ -51,7 +51,7 @@ class PointReader {
 
  private:
   Result<void> list();
-  Result<void> unpack_base(const Chain& chain, std::string_view secret, Disk& disk,
+  Result<void> unpack_base(const Chain& chain, const SealingKeys& secret, Disk& disk,
                            const std::string& directory);
   Error with_advice(Error error, uint64_t writer, LogIndex before) const;
   std::string way_back(uint64_t writer, LogIndex before) const;

@@ -5,6 +5,7 @@
 
 #include "actors/vault/bucket.h"
 #include "broker/bus.h"
+#include "messages/sealing_keys.h"
 
 namespace dfs::vault {
 
@@ -13,7 +14,7 @@ inline constexpr size_t kRequestsMax = 12;
 
 struct Settings {
   OpenBucket open = {};
-  std::string secret = {};   // sealing.key; empty: the cluster can have no vault
+  SealingKeys secret = {};   // sealing.key; empty: the cluster can have no vault
   std::string release = {};  // of this program
   Duration check_period = std::chrono::hours(24);
   // Objects that no node gives hold the next point up for so long. Then it goes without them.

@@ -20,11 +20,11 @@ Error only_reads() {
 }  // namespace
 
 Store::Store(std::shared_ptr<RemoteBucket> bucket, std::string address, std::string cluster,
-             std::string_view secret, bool writes)
+             const SealingKeys& secret, bool writes)
     : bucket_(std::move(bucket)),
       address_(std::move(address)),
       cluster_(std::move(cluster)),
-      key_(key_of_vault(secret, cluster_)),
+      secret_(secret),
       writes_(writes) {}
 
 Error Store::about(const std::string& name, Error error) const {
@@ -41,13 +41,32 @@ Error Store::about(const std::string& name, Error error) const {
   return error;
 }
 
+// open_value() works in place, so each try but the last needs a copy.
+Result<Payload> Store::open(const std::string& name, std::string sealed) const {
+  std::string secret = secret_.present();
+  for (std::string& next : secret_.others()) {
+    Result<Payload> value = open_value(key_of_vault(secret, cluster_), name, sealed);
+    if (value.code() != Code::corrupt) return value;
+    secret = std::move(next);
+  }
+  return open_value(key_of_vault(secret, cluster_), name, std::move(sealed));
+}
+
+// The sealing key may change between two puts of one value.
+bool Store::are_same(const std::string& name, std::string_view one, std::string_view other) const {
+  if (one == other) return true;
+  const Result<Payload> first = open(name, std::string(one));
+  const Result<Payload> second = open(name, std::string(other));
+  return first && second && first->view() == second->view();
+}
+
 // Each provider has its own words for a key that it does not replace. So the key itself decides.
 Result<void> Store::put_bytes(const std::string& name, std::string_view bytes) {
   Result<void> stored = uniform_.put(name, bytes);
   const bool is_refused = stored.code() == Code::denied || stored.code() == Code::invalid;
   if (stored || (!is_refused && !stored.error().has_reason(kBrokenUpload))) return stored;
   const Result<std::string> present = reader_.get(name);
-  if (present && *present == bytes) return {};
+  if (present && are_same(name, *present, bytes)) return {};
   if (!is_refused) return stored;
   if (present || present.code() == Code::corrupt || present.error().has_reason(kArchivedKey)) {
     return {Code::conflict, "the bucket does not replace " + name + ": " + stored.error().text};
@@ -57,7 +76,7 @@ Result<void> Store::put_bytes(const std::string& name, std::string_view bytes) {
 
 Result<uint64_t> Store::put(const std::string& name, const std::vector<std::string_view>& pieces) {
   if (!writes_) return only_reads();
-  const std::string sealed = seal_value(key_, name, pieces);
+  const std::string sealed = seal_value(key_of_vault(secret_.present(), cluster_), name, pieces);
   const Result<void> stored = put_bytes(name, sealed);
   if (!stored) return about(name, stored.error());
   return uint64_t{sealed.size()};
@@ -77,7 +96,7 @@ Result<uint64_t> Store::put_and_read(const std::string& name,
 Result<Payload> Store::get(const std::string& name) {
   Result<std::string> sealed = reader_.get(name);
   if (!sealed) return about(name, sealed.error());
-  Result<Payload> value = open_value(key_, name, std::move(*sealed));
+  Result<Payload> value = open(name, std::move(*sealed));
   if (!value) return about(name, value.error());
   return value;
 }
@@ -130,9 +149,11 @@ Result<Chunk> Store::get_chunk(const ChunkName& name) {
                value.slice(begin, size - begin)};
 }
 
+// The first sealing key proves it, so it never changes and fits each kit.
 std::string Store::label() const {
   const std::string text = std::string(kLabelBegins) + cluster_ + "\n";
-  return text + "proof " + to_hex(hmac_sha256(key_, text)) + "\n";
+  return text + "proof " + to_hex(hmac_sha256(key_of_vault(secret_.first(), cluster_), text)) +
+         "\n";
 }
 
 Result<void> Store::check_label() {

@@ -11,6 +11,7 @@
 #include "actors/vault/names.h"
 #include "actors/vault/uniform_bucket.h"
 #include "messages/payload.h"
+#include "messages/sealing_keys.h"
 
 namespace dfs::vault {
 
@@ -30,9 +31,10 @@ class Store {
  public:
   // Without `writes`, put() and remove() are `denied`.
   Store(std::shared_ptr<RemoteBucket> bucket, std::string address, std::string cluster,
-        std::string_view secret, bool writes);
+        const SealingKeys& secret, bool writes);
 
   const std::string& address() const { return address_; }
+  const SealingKeys& secret() const { return secret_; }
   void cancel() { bucket_->cancel(); }
   RemoteBucket& remote() { return *bucket_; }  // for the trial of its habits
 
@@ -76,6 +78,8 @@ class Store {
                                 const std::vector<std::string_view>& pieces);
   Result<Payload> get_or_spare(ChunkName name);
   Error taken_over() const;
+  Result<Payload> open(const std::string& name, std::string sealed) const;
+  bool are_same(const std::string& name, std::string_view one, std::string_view other) const;
   std::string label() const;
 
   const std::shared_ptr<RemoteBucket> bucket_;
@@ -83,7 +87,7 @@ class Store {
   KeyReader reader_{uniform_};
   const std::string address_;
   const std::string cluster_;
-  const std::string key_;
+  const SealingKeys secret_;
   const bool writes_;
 };
 

@@ -230,7 +230,8 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   settings.refused_as_clone = std::move(refused);
   auto key_of_keys = sealing_key(options.security_options);
   if (!key_of_keys) return key_of_keys.error();
-  settings.fence_key = fence_key_of(*key_of_keys);
+  settings.fence_key = fence_key_of(key_of_keys->first());
+  settings.store_sealing_keys = std::bind_front(save_sealing_keys, options.security_options.keys);
   settings.key_of_keys = std::move(*key_of_keys);
   set_up_archive(options, settings);
   settings.vault.open = open_s3_bucket;

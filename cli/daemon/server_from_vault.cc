@@ -129,7 +129,7 @@ Result<void> load_head(const ServerPlan& plan, VaultSource& source) {
   const Member member{0, announced(head, raft_endpoint(head)), announced(head, head.listen),
                       to_hex(secure_random(kHeadUuidBytes))};
   const VaultRestore order{
-      kit.place, kit.key,   kit.cluster,   kit.sealing_secret.bytes, source.order.rehearses,
+      kit.place, kit.key,   kit.cluster,   kit.sealing_keys(),    source.order.rehearses,
       member,    wall_ms(), secure_random, machinery_of(settings)};
   DFS_CHECK(restore_from_vault(order, source.store, source.reader, source.found, *data.disk,
                                *data.table));
@@ -141,7 +141,7 @@ Result<void> load_head(const ServerPlan& plan, VaultSource& source) {
 VaultSource::VaultSource(VaultOrder its_order)
     : order(std::move(its_order)),
       store(open_s3_bucket(order.kit.place, order.kit.key), order.kit.place.address,
-            order.kit.cluster, order.kit.sealing_secret.bytes, !order.rehearses),
+            order.kit.cluster, order.kit.sealing_keys(), !order.rehearses),
       reader(store, wait_for_bucket) {}
 
 Result<server::VaultPoint> find_vault_point(ServerPlan& plan) {
@@ -153,7 +153,9 @@ Result<server::VaultPoint> find_vault_point(ServerPlan& plan) {
   if (found.code() == Code::denied) found.error().text += "; --vault-key-file takes another key";
   DFS_VALUE(source.found, std::move(found));
   if (!source.order.rehearses) DFS_CHECK(check_cluster_is_gone(source));
-  return server::VaultPoint{source.found.point.keys, source.found.name.time_ms};
+  HeadKeys keys = source.found.point.keys;
+  set_sealing_keys(keys, source.order.kit.sealing_keys());
+  return server::VaultPoint{std::move(keys), source.found.name.time_ms};
 }
 
 Result<void> load_from_vault(ServerPlan& plan) {

@@ -7,6 +7,7 @@
 #include "broker/keys.h"
 #include "cli/daemon/mounts.h"
 #include "cli/daemon/server_options.h"
+#include "messages/crypto/saved_keys.h"
 #include "messages/crypto/succession.h"
 
 namespace dfs::cli {
@@ -52,11 +53,11 @@ Result<void> remove_tree(const std::string& path) {
 
 // Former keys with another sealing key stay: they may be the last ones of another cluster.
 Result<void> delete_former_keys(const std::string& home) {
-  const Result<std::string> own = sealing_key({.keys = home + server::kKeysFolder});
+  const Result<SealingKeys> own = sealing_key({.keys = home + server::kKeysFolder});
   std::string former = home + server::kKeysFolder + ".former";
   for (; own && !own->empty() && is_there(former); former += "+") {
-    const Result<std::string> its = sealing_key({.keys = former});
-    if (its && *its == *own) DFS_CHECK(remove_tree(former));
+    const Result<SealingKeys> its = sealing_key({.keys = former});
+    if (its && !its->empty() && own->has_all_of(*its)) DFS_CHECK(remove_tree(former));
   }
   return {};
 }
@@ -64,7 +65,7 @@ Result<void> delete_former_keys(const std::string& home) {
 // Then nobody needs `present` any more.
 bool follow_from(const HeadKeys& keys, const HeadKeys& present) {
   const ClusterCard card{{}, {keys.cluster_keys.front()}, {}, {}, keys.endorsements};
-  return keys.sealing_secret == present.sealing_secret &&
+  return sealing_keys_of(keys).first() == sealing_keys_of(present).first() &&
          (keys.cluster_secret == present.cluster_secret ||
           !successors_in(card, {present.cluster_keys.front()}).empty());
 }
@@ -202,17 +203,18 @@ Result<void> ServerHome::install(const HeadKeys& keys) {
   if (present && encode(*present) == encode(keys)) return {};
   const ClusterKeys cluster{
       {keys.cluster_keys.front(), keys.cluster_secret.bytes}, keys.cluster_keys, keys.endorsements};
+  const SealingKeys sealing = sealing_keys_of(keys);
   if (present && follow_from(keys, *present)) {
+    // The head stores a new sealing key by itself, so the folder may be newer than `keys`.
+    if (!sealing_keys_of(*present).has_all_of(sealing))
+      DFS_CHECK(save_sealing_keys(folder, sealing));
     DFS_CHECK(delete_former_keys(home_));
     return replace_cluster_keys(folder, cluster);
   }
   std::error_code ignored;  // the next step fails too, and says why
   std::filesystem::remove_all(fresh, ignored);
   DFS_CHECK(save_cluster_keys(fresh, cluster));
-  if (!keys.sealing_public.empty()) {
-    DFS_CHECK(
-        save_key_pair(fresh + kSealingKeyFile, {keys.sealing_public, keys.sealing_secret.bytes}));
-  }
+  if (!sealing.empty()) DFS_CHECK(save_sealing_keys(fresh, sealing));
   Disk& disk = *taken_.front().second.disk;
   DFS_CHECK(disk.sync_directory(fresh));
   std::string former = folder + ".former";

@@ -74,7 +74,7 @@ Result<void> write_key_copy(const std::string& path, const SavedKeys& saved) {
   if (std::filesystem::exists(std::filesystem::symlink_status(path, unknown))) {
     const Result<SavedKeys> former = read_key_copy(path);
     if (!former || former->cluster != saved.cluster ||
-        former->keys.sealing_secret != saved.keys.sealing_secret) {
+        !sealing_keys_of(saved.keys).has_all_of(sealing_keys_of(former->keys))) {
       return {Code::exists,
               path + " exists, and is no copy of these keys; give the name of a new file"};
     }

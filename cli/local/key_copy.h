@@ -18,8 +18,8 @@ Result<void> check_place_of_key_copy(const std::string& path);
 // Durable on return, and only its owner can read it.
 Result<void> write_secret_file(const std::string& path, const std::string& text);
 
-// The same. It replaces only a copy with the same sealing
-// key; for any other file it fails with `exists`.
+// The same. It replaces only a copy whose sealing keys the new one has too; for any other file it
+// fails with `exists`.
 Result<void> write_key_copy(const std::string& path, const SavedKeys& saved);
 
 }  // namespace dfs::cli

@@ -1,6 +1,7 @@
 #include "cli/local/security_options.h"
 
 #include <filesystem>
+#include "messages/crypto/saved_keys.h"
 
 namespace dfs::cli {
 
@@ -114,12 +115,8 @@ MadeSecurity node_security(const SecurityOptions& options,
   return security;
 }
 
-Result<std::string> sealing_key(const SecurityOptions& options) {
-  if (options.keys.empty()) return std::string();
-  auto pair = load_key_pair(options.keys + kSealingKeyFile);
-  if (pair) return pair->secret_key;
-  if (pair.code() == Code::not_found) return std::string();
-  return pair.error();
+Result<SealingKeys> sealing_key(const SecurityOptions& options) {
+  return options.keys.empty() ? Result(SealingKeys()) : load_sealing_keys(options.keys);
 }
 
 Result<HeadKeys> head_keys(const SecurityOptions& options) {
@@ -127,11 +124,8 @@ Result<HeadKeys> head_keys(const SecurityOptions& options) {
   DFS_VALUE(const ClusterKeys cluster, load_cluster_keys(options.keys));
   HeadKeys keys{cluster.public_keys, {cluster.pair.secret_key}};
   keys.endorsements = cluster.endorsements;
-  const Result<KeyPair> sealing = load_key_pair(options.keys + kSealingKeyFile);
-  if (sealing.code() == Code::not_found) return keys;
-  if (!sealing) return sealing.error();
-  keys.sealing_public = sealing->public_key;
-  keys.sealing_secret.bytes = sealing->secret_key;
+  DFS_VALUE(const SealingKeys sealing, load_sealing_keys(options.keys));
+  set_sealing_keys(keys, sealing);
   return keys;
 }
 

@@ -9,6 +9,7 @@
 #include "broker/security.h"
 #include "messages/cluster.h"
 #include "messages/cluster/servers.h"
+#include "messages/sealing_keys.h"
 
 namespace dfs::cli {
 
@@ -37,8 +38,7 @@ MadeSecurity node_security(const SecurityOptions& options,
 
 // With what the heads wrap the keys of encrypted pools, beside the cluster's keys. It does not
 // change when those do. Empty when there is none.
-inline constexpr const char* kSealingKeyFile = "/sealing.key";
-Result<std::string> sealing_key(const SecurityOptions& options);
+Result<SealingKeys> sealing_key(const SecurityOptions& options);
 
 // The content of the key directory of a head; empty when `insecure`.
 Result<HeadKeys> head_keys(const SecurityOptions& options);

@@ -18,6 +18,7 @@ namespace dfs {
 
 inline constexpr const char* kHeadsMarkTopic = "heartbeat/heads";
 inline constexpr size_t kArchiveNameBytesMax = 80;
+inline constexpr size_t kOtherProofsBytesMax = 1024;
 inline constexpr size_t kArchiveSecretBytesMax = 32;
 // Each restore begins a new incarnation of the cluster, with a range of numbers of its own.
 inline constexpr uint64_t kIncarnationsMax = 4096;
@@ -38,20 +39,23 @@ struct HeadsMark {
   uint64_t reign = 0;  // random; each leader takes a new one
   LogIndex since = 0;  // the first entry of that leader
   LogIndex index = 0;
-  bool restored = false;  // a restore began this incarnation, and no rebuild
-  Blob proof = {};        // only heads can make it
-  bool asks = false;      // the leader waits for a report; the proof leaves this out
+  bool restored = false;   // a restore began this incarnation, and no rebuild
+  Blob proof = {};         // only heads can make it
+  bool asks = false;       // the leader waits for a report; the proof leaves this out
+  Blob other_proofs = {};  // by the other sealing keys, for a head that has missed a change
   // A leader has all entries of the leaders before it, so it begins behind them.
   bool may_follow(const HeadsMark& known) const {
     if (incarnation != known.incarnation) return incarnation > known.incarnation;
     return reign == known.reign || since > known.index;
   }
   const char* invalid() const {
-    if (cluster.size() > 32 || proof.bytes.size() > kArchiveSecretBytesMax)
+    if (cluster.size() > 32 || proof.bytes.size() > kArchiveSecretBytesMax ||
+        other_proofs.bytes.size() > kOtherProofsBytesMax)
       return "a field is long";
     return incarnation >= kIncarnationsMax ? "the incarnation is above 4095" : nullptr;
   }
-  DFS_MESSAGE(HeadsMark, cluster, incarnation, reign, since, index, restored, proof, asks)
+  DFS_MESSAGE(HeadsMark, cluster, incarnation, reign, since, index, restored, proof, asks,
+              other_proofs)
 };
 
 // A node tells what it remembers: to a new leader, to one that is behind, and while it hears none.

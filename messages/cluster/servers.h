@@ -66,8 +66,9 @@ struct ServerDuty {
   std::string unsettled = "the leading head runs an earlier version, which does not tell";
   bool has_predecessor = true;  // false: no older node has its address
   KeyOrder key_order = {};
+  std::vector<Blob> former_gateway_keys = {};  // a gateway that runs may keep one of these
   DFS_MESSAGE(ServerDuty, card, gateway_key, head, be_head, heads, replicas, former_head, nodes,
-              incarnation, unsettled, has_predecessor, key_order)
+              incarnation, unsettled, has_predecessor, key_order, former_gateway_keys)
 };
 // A server asks this every second. Error: `denied`, it joined without an invitation.
 struct GetServerDuty {
@@ -94,7 +95,9 @@ struct HeadKeys {
   std::string sealing_public = {};  // empty: the cluster has no sealing key
   Blob sealing_secret = {};
   std::vector<std::string> endorsements = {};  // the oldest first (crypto/succession.h)
-  DFS_MESSAGE(HeadKeys, cluster_keys, cluster_secret, sealing_public, sealing_secret, endorsements)
+  std::vector<Blob> sealing_ring = {};         // SealingKeys::ring()
+  DFS_MESSAGE(HeadKeys, cluster_keys, cluster_secret, sealing_public, sealing_secret, endorsements,
+              sealing_ring)
 };
 // Takes the keys of the heads; the audit records it. Error: `denied`, unless ServerDuty says
 // `be_head`.

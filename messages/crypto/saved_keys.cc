@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "messages/crypto/join_token.h"
+#include "messages/crypto/succession.h"
 
 namespace dfs {
 
@@ -13,6 +14,8 @@ namespace {
 using SavedValues = std::map<std::string, std::string, std::less<>>;
 
 constexpr std::string_view kSavedKeysFormat = "zdfs-keys-1";
+// With several sealing keys. A release that would read only one of them refuses this format.
+constexpr std::string_view kRingFormat = "zdfs-keys-2";
 constexpr size_t kSavedChecksumDigits = 16;
 constexpr std::array<const char*, 8> kSavedNames = {"format",         "cluster",       "brokers",
                                                     "nodes",          "public",        "secret",
@@ -37,6 +40,8 @@ std::vector<std::string> parts_between(std::string_view text, char separator) {
 std::string saved_lines(SavedValues& values) {
   std::string text;
   for (const char* name : kSavedNames) text += std::string(name) + " = \"" + values[name] + "\"\n";
+  if (values["format"] == kRingFormat)
+    text += "sealing-ring = \"" + values["sealing-ring"] + "\"\n";
   return text;
 }
 
@@ -60,6 +65,17 @@ SavedValues saved_values(std::string_view text) {
 
 }  // namespace
 
+SealingKeys sealing_keys_of(const HeadKeys& keys) {
+  return {keys.sealing_secret.bytes, keys.sealing_ring};
+}
+
+void set_sealing_keys(HeadKeys& keys, const SealingKeys& sealing) {
+  const Result<std::string> public_key = public_key_of(sealing.present());
+  keys.sealing_public = public_key ? *public_key : "";
+  keys.sealing_secret.bytes = sealing.present();
+  keys.sealing_ring = sealing.ring();
+}
+
 std::string saved_keys_text(const SavedKeys& saved) {
   SavedValues values = {{"format", std::string(kSavedKeysFormat)},
                         {"cluster", saved.cluster},
@@ -69,6 +85,10 @@ std::string saved_keys_text(const SavedKeys& saved) {
                         {"secret", saved.keys.cluster_secret.bytes},
                         {"sealing-public", saved.keys.sealing_public},
                         {"sealing-secret", saved.keys.sealing_secret.bytes}};
+  if (!saved.keys.sealing_ring.empty()) {
+    values["format"] = kRingFormat;
+    values["sealing-ring"] = with_commas(sealing_keys_of(saved.keys).all());
+  }
   // Endorsements prove themselves. Earlier releases do not know them, so the checksum omits them.
   const std::string chain = with_commas(saved.keys.endorsements);
   return "# The secret keys of a ZDFS cluster. Whoever has them can read and change all its "
@@ -83,12 +103,15 @@ Result<SavedKeys> parse_saved_keys(std::string_view text) {
   SavedValues values = saved_values(text);
   if (!values["format"].starts_with("zdfs-keys-"))
     return Error{Code::invalid, "this is no file of dfsctl cluster save-keys"};
-  if (values["format"] != kSavedKeysFormat)
+  if (values["format"] != kSavedKeysFormat && values["format"] != kRingFormat)
     return Error{Code::invalid, "a newer version wrote this file; install that version"};
   if (values["checksum"] != saved_checksum(values) || values["public"].empty())
     return Error{Code::corrupt,
                  "this copy of the keys is damaged, cut off or edited; use another copy, and give "
                  "new addresses with --broker"};
+  std::vector<Blob> ring;
+  for (std::string& key : parts_between(values["sealing-ring"], ','))
+    ring.push_back({std::move(key)});
   return SavedKeys{values["cluster"],
                    parts_between(values["brokers"], ','),
                    parts_between(values["nodes"], ','),
@@ -96,7 +119,8 @@ Result<SavedKeys> parse_saved_keys(std::string_view text) {
                     {values["secret"]},
                     values["sealing-public"],
                     {values["sealing-secret"]},
-                    parts_between(values["endorsements"], ',')}};
+                    parts_between(values["endorsements"], ','),
+                    std::move(ring)}};
 }
 
 std::string digest_of(const HeadKeys& keys) {

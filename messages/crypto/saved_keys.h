@@ -7,8 +7,12 @@
 
 #include "messages/cluster/servers.h"
 #include "messages/result.h"
+#include "messages/sealing_keys.h"
 
 namespace dfs {
+
+SealingKeys sealing_keys_of(const HeadKeys& keys);
+void set_sealing_keys(HeadKeys& keys, const SealingKeys& sealing);
 
 std::string saved_keys_text(const SavedKeys& saved);
 // `invalid` if the text is no such file, `corrupt` if a value has changed or is missing.

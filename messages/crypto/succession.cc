@@ -157,7 +157,8 @@ Result<HeadKeys> keys_after(HeadKeys keys, const KeyOrder& order) {
 }
 
 std::string holder_word_of(const HeadKeys& keys) {
-  return hash_of_token("zdfs holder of keys 1 " + keys.sealing_secret.bytes);
+  const Blob& first = keys.sealing_ring.empty() ? keys.sealing_secret : keys.sealing_ring.front();
+  return hash_of_token("zdfs holder of keys 1 " + first.bytes);
 }
 
 }  // namespace dfs

@@ -34,7 +34,7 @@ std::vector<std::string> former_keys_of(const HeadKeys& keys);
 // The keys of a head after it has obeyed. `invalid`: the first key would not be that of its secret.
 Result<HeadKeys> keys_after(HeadKeys keys, const KeyOrder& order);
 
-// Shows that its sender has the sealing key. It stays the same when the cluster's key changes.
+// Shows that its sender has the first sealing key. It stays the same when any key changes.
 std::string holder_word_of(const HeadKeys& keys);
 
 }  // namespace dfs

@@ -90,6 +90,12 @@ std::string transit_key_of(std::string_view secret) {
   return secret.empty() ? std::string() : hmac_sha256(secret, "zdfs transit key of packs 1");
 }
 
+SealingKeys transit_keys_of(const SealingKeys& secrets) {
+  SealingKeys keys = transit_key_of(secrets.present());
+  for (const std::string& other : secrets.others()) keys.learn(transit_key_of(other));
+  return keys;
+}
+
 // No key of a pool has the id 0.
 bool is_in_transit(const Blob& pack_key) {
   return pack_key.bytes.size() == kWrapBytes + kKeyBytes && wrapped_with(pack_key.bytes) == 0;
@@ -100,9 +106,10 @@ Blob into_transit(const std::string& transit_key, ObjectId pack, const Blob& bar
   return {wrap({0, transit_key}, object_key_purpose(pack), bare.bytes, random)};
 }
 
-Result<Blob> out_of_transit(const std::string& transit_key, ObjectId pack, const Blob& wrapped) {
-  if (transit_key.size() == kKeyBytes) {
-    Result<std::string> bare = unwrap({0, transit_key}, object_key_purpose(pack), wrapped.bytes);
+Result<Blob> out_of_transit(const SealingKeys& transit_key, ObjectId pack, const Blob& wrapped) {
+  if (transit_key.present().size() == kKeyBytes) {
+    Result<std::string> bare = unwrap({0, transit_key.present(), transit_key.others()},
+                                      object_key_purpose(pack), wrapped.bytes);
     if (bare) return Blob{std::move(*bare)};
   }
   return Error{Code::corrupt,
@@ -110,7 +117,7 @@ Result<Blob> out_of_transit(const std::string& transit_key, ObjectId pack, const
                "same sealing.key"};
 }
 
-Result<bool> end_transit(const std::string& transit_key, StoredPack& pack) {
+Result<bool> end_transit(const SealingKeys& transit_key, StoredPack& pack) {
   if (!is_in_transit(pack.key)) return false;
   DFS_VALUE(pack.key, out_of_transit(transit_key, pack.object.layout.object, pack.key));
   return true;

@@ -14,6 +14,7 @@
 
 #include "messages/doors/packs.h"
 #include "messages/feature_levels.h"
+#include "messages/sealing_keys.h"
 #include "messages/secure_random.h"
 
 namespace dfs {
@@ -50,14 +51,15 @@ uint64_t proof_of_member(std::string_view secret, ObjectId member);
 // The data port may be plain. So in a cluster with keys, the key of a pack passes it only wrapped:
 // with the key of an encrypted pool, or else with the transit key, which heads and nodes have.
 // That needs kServersLevel.
-std::string transit_key_of(std::string_view secret);  // empty if `secret` is
+std::string transit_key_of(std::string_view secret);      // empty if `secret` is
+SealingKeys transit_keys_of(const SealingKeys& secrets);  // one for each, to open
 bool is_in_transit(const Blob& pack_key);
 Blob into_transit(const std::string& transit_key, ObjectId pack, const Blob& bare,
                   const RandomBytes& random);
 // `corrupt` if another transit key has wrapped it, or if it belongs to another pack.
-Result<Blob> out_of_transit(const std::string& transit_key, ObjectId pack, const Blob& wrapped);
+Result<Blob> out_of_transit(const SealingKeys& transit_key, ObjectId pack, const Blob& wrapped);
 // Gives the pack the key that the log is to have. False if it has that already.
-Result<bool> end_transit(const std::string& transit_key, StoredPack& pack);
+Result<bool> end_transit(const SealingKeys& transit_key, StoredPack& pack);
 
 // Where the table ends, by the first kPackHeaderBytes of a pack.
 Result<uint64_t> end_of_table(std::string_view header);

@@ -102,6 +102,7 @@ dfs_library(dfs_everything_simulation
   everything/safety_watch.cc
   everything/scenario.cc
   everything/set_up.cc
+  everything/thief.cc
   everything/simulation.cc
   everything/user.cc
   everything/vault_drill.cc

@@ -145,10 +145,32 @@ void Cluster::add_head(uint32_t number) {
     settings.lock->password_cost = kCheapestPasswordCost;
     settings.lock->random_bytes = bytes_of(bus);
     settings.lock->founding = [this](const std::string& password) { first_password = password; };
+    if (!given_keys_.empty()) give_sealing_keys(process, settings);
     process.table().room = [&process] { return process.disk().has_room(); };
     return std::make_unique<Monitor>(bus, process.disk(), process.table(), settings);
   };
   monitors_.push_back(&world_.add(std::move(monitor)));
+}
+
+void Cluster::hand_out(const SealingKeys& keys) {
+  given_keys_ = keys;
+  key_file_ += "+";
+}
+
+void Cluster::give_sealing_keys(Process& monitor, MonitorSettings& settings) const {
+  const auto load = [&monitor, file = key_file_]() -> Result<SealingKeys> {
+    DFS_VALUE(const std::string bytes, read_file(monitor.disk(), file));
+    DFS_VALUE(const HeadKeys stored, decode<HeadKeys>(bytes));
+    return sealing_keys_of(stored);
+  };
+  const Result<SealingKeys> own = load();
+  settings.seal_with(own ? *own : given_keys_);
+  settings.store_sealing_keys = [&monitor, load, file = key_file_](SealingKeys keys) {
+    if (const Result<SealingKeys> before = load()) keys.learn(*before);
+    HeadKeys stored;
+    set_sealing_keys(stored, keys);
+    return write_file_atomically(monitor.disk(), file, encode(stored));
+  };
 }
 
 // As its operator knows: a cluster is founded once, by the first head, and not by one that takes

@@ -12,6 +12,10 @@
 #include "tests/sim/process.h"
 #include "tests/sim/world.h"
 
+namespace dfs {
+struct MonitorSettings;
+}
+
 namespace dfs::sim {
 
 class Cluster {
@@ -38,6 +42,8 @@ class Cluster {
   bool heads_settled() const;
   // The disk of a head was lost. Its monitor does not run afterwards.
   void replace_disk(Process& monitor);
+  // Each head has these sealing keys at its next start, and after each loss of its disk.
+  void hand_out(const SealingKeys& keys);
   // Not empty: the first head starts with --restore, for the cluster of this id.
   std::string restores;
   std::string restores_from;   // likewise with --restore-from, for this file on its disk
@@ -63,6 +69,7 @@ class Cluster {
   Process& add_client(const std::string& name);
   void add_head(uint32_t number);
   void add_storage(uint32_t number);
+  void give_sealing_keys(Process& monitor, MonitorSettings& settings) const;
   bool founds(const Process& monitor, uint32_t number) const;
 
   World& world_;
@@ -78,7 +85,9 @@ class Cluster {
   Process* checker_ = nullptr;
   Process* operator_ = nullptr;
   Process* prober_ = nullptr;
-  bool first_lost_ = false;  // the disk of the head that founded the cluster was replaced
+  SealingKeys given_keys_;
+  std::string key_file_ = "/sealing";  // of the keys that a head has stored since
+  bool first_lost_ = false;            // the disk of the head that founded the cluster was replaced
 };
 
 }  // namespace dfs::sim

@@ -51,8 +51,9 @@ FILES = """
     kube_driver kube_chart kube_upkeep kube_people kube_systemd kube_volumes kube_servers
     maintenance growth named_machines volumes mount_past mount_hidden
     mount_kernels mount_containers mount_shutdown mount_emulated mount_stuck_files
-    server_addresses server_doors server_keys server_systemd server_life
+    server_addresses server_doors server_keys stolen_head server_systemd server_life
     servers server_troubles python_package python_fsspec rolling_upgrade
+    fair_shares whole_requests
     codes code_doors cold_data jobs restore_moves
     """.split()
 SYSTEM_PYTHON = "/usr/bin/python3"

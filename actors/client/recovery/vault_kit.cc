@@ -236,7 +236,7 @@ Task<Result<VaultKit>> try_vault(Client& client, AddVault trial, std::vector<std
   DFS_AWAIT_VALUE(const SavedKeys saved, ask_monitor(client, request));
   trial.place.address = tried.address;
   co_return VaultKit{std::move(trial.place), std::move(trial.key), tried.cluster,
-                     saved.keys.sealing_secret};
+                     saved.keys.sealing_secret, saved.keys.sealing_ring};
 }
 
 Task<Result<void>> add_vault(Client& client, VaultKit kit, AddVault wanted) {

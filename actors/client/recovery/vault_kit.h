@@ -8,6 +8,7 @@
 #include "actors/client/client.h"
 #include "messages/cluster/vault.h"
 #include "messages/crypto/password.h"
+#include "messages/sealing_keys.h"
 
 namespace dfs {
 
@@ -19,7 +20,13 @@ struct VaultKit {
   VaultKey key = {};
   std::string cluster = {};
   Blob sealing_secret = {};
-  DFS_FIELDS(place, key, cluster, sealing_secret)
+  std::vector<Blob> sealing_ring = {};
+  SealingKeys sealing_keys() const { return {sealing_secret.bytes, sealing_ring}; }
+  void set_sealing_keys(const SealingKeys& keys) {
+    sealing_secret.bytes = keys.present();
+    sealing_ring = keys.ring();
+  }
+  DFS_FIELDS(place, key, cluster, sealing_secret, sealing_ring)
 };
 
 // These two take long and much memory, on purpose. `invalid`: the passphrase is too short.

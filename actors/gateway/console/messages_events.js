@@ -55,6 +55,7 @@ export const event_messages = {
   event_files_rebuilt: ["{files} files were recovered from the nodes", "已从节点恢复 {files} 个文件"],
   event_head_keys_changed: ["Head {head} takes step {round} of 3 towards a new key of the cluster",
     "主节点 {head} 正在执行更换集群密钥的第 {round} 步（共 3 步）"],
+  event_sealing_key_changed: ["The heads use a new sealing key", "主节点已启用新的封存密钥"],
   event_head_keys_given: ["Server {node} got the keys of the heads", "服务器 {node} 已获得主节点的密钥"],
   event_grant_key_added: ["The key for access to blocks was renewed", "访问块的密钥已更新"],
   event_group_moved: ["Group {group} has moved to other nodes", "组 {group} 已迁移到其他节点"],

@@ -18,6 +18,7 @@
 #include "messages/cluster/requester.h"
 #include "messages/cluster/servers.h"
 #include "messages/crypto/grant.h"
+#include "messages/crypto/saved_keys.h"
 #include "messages/key_wrap.h"
 #include "messages/packs/pack_format.h"
 
@@ -115,7 +116,10 @@ struct MonitorSettings {
   std::function<SocketRefusals()> socket_refusals = {};  // likewise
   // Wraps the keys of encrypted pools wherever a head keeps them; the same on every head. Without
   // it they are kept bare.
-  std::string key_of_keys = {};
+  SealingKeys key_of_keys = {};
+  // Stores these keys beside those that the head has, durably. It runs on the pool. Without it the
+  // sealing key cannot change.
+  std::function<Result<void>(const SealingKeys&)> store_sealing_keys = {};
   // What fences of locks are proved with (fence_proof.h); the same on every head. Empty: they are
   // believed.
   std::string fence_key = {};
@@ -148,7 +152,15 @@ struct MonitorSettings {
   // A dead node does not answer either, and it shall be called down.
   Duration patience() const { return std::max(unreachable_after, down_after); }
   // Of packs (pack_format.h). Without encrypted links, no node could learn it in secret.
-  std::string transit_key() const { return secure ? transit_key_of(archive.secret) : ""; }
+  std::string transit_key() const { return secure ? transit_key_of(archive.secret.present()) : ""; }
+  SealingKeys transit_keys() const {
+    return secure ? transit_keys_of(archive.secret) : SealingKeys();
+  }
+  void seal_with(const SealingKeys& keys) {
+    key_of_keys = archive.secret = vault.secret = keys;
+    if (lock) lock->key_of_keys = keys;
+    set_sealing_keys(head_keys, keys);
+  }
 };
 
 }  // namespace dfs

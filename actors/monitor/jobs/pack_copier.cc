@@ -76,7 +76,8 @@ Task<Result<void>> PackCopier::read_into(std::shared_ptr<PackDraft> draft, OldPa
 Task<Result<void>> PackCopier::write(PackDraft draft) {
   Rows rows(head_.table);
   refresh_paths(rows, draft);
-  DFS_CO_VALUE(const std::string secret, member_secret(rows, head_.settings.archive.secret));
+  DFS_CO_VALUE(const std::string secret,
+               member_secret(rows, head_.settings.archive.secret.first()));
   name_members(draft, secret);
   PackOrder order{.items = std::move(draft.items), .pool = head_.cluster.pool(draft.pool).name};
   order.replaces = true;
@@ -91,7 +92,7 @@ Task<Result<void>> PackCopier::commit(const PackDraft& draft, WrittenPack pack) 
   PackObjects command{std::move(pack.stored), draft.moves, draft.changes_pool};
   for (size_t i = 0; i < command.moves.size(); ++i) command.moves[i].pack_offset = pack.offsets[i];
   command.pack.object.grant = {};
-  DFS_CO_CHECK(end_transit(head_.settings.transit_key(), command.pack));
+  DFS_CO_CHECK(end_transit(head_.settings.transit_keys(), command.pack));
   co_return DFS_AWAIT(apply_command(head_, std::move(command)));
 }
 

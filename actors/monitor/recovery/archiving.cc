@@ -16,8 +16,8 @@ constexpr Duration kProposePause = std::chrono::milliseconds(400);
 
 Archiving::Archiving(World world)
     : world_(world),
-      tools_{world.bus, world.disk, key_of_archive(world.settings.archive.secret),
-             world.settings.random_bytes, world.identity.cluster},
+      tools_{world.bus, world.disk, world.settings.archive.secret, world.settings.random_bytes,
+             world.identity.cluster},
       reign_(world.bus.random() | 1),
       since_(world.replica.applied()),
       backups_(tools_, world.replica) {
@@ -32,8 +32,8 @@ Archiving::Archiving(World world)
 HeadsMark Archiving::mark() const {
   const uint64_t incarnation = world_.cluster.incarnation();
   const bool restored = incarnation != 0 && incarnation == world_.identity.incarnation;
-  return archive::proven(tools_.key, {tools_.cluster, incarnation, reign_, since_,
-                                      world_.replica.applied(), restored});
+  return archive::proven(tools_.key(), {tools_.cluster, incarnation, reign_, since_,
+                                        world_.replica.applied(), restored});
 }
 
 // During a rebuild the nodes keep the marks of the lost heads, so that this head can go past them.
@@ -81,7 +81,8 @@ void Archiving::on(const NodeReport& report) {
     return;
   }
   if (recovery == Recovery::outdated || mark().may_follow(report.mark)) return;
-  if (!archive::is_proven(tools_.key, report.mark) || report.mark.cluster != tools_.cluster) return;
+  if (!archive::is_proven(tools_.key(), report.mark) || report.mark.cluster != tools_.cluster)
+    return;
   // A leader that was deposed gets here too. It cannot commit the command.
   if (!std::exchange(behind_, true)) {
     world_.bus.log(Level::error, "a node knows later entries than this leader",

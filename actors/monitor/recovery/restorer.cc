@@ -16,6 +16,8 @@ namespace dfs {
 
 namespace {
 
+constexpr const char* kOldKeys =
+    "the sealing key has changed since these keys were saved, so they open no later state";
 constexpr size_t kWordBytes = 8;
 
 std::string restoring_path(const std::string& directory) {
@@ -69,8 +71,7 @@ Restorer::Restorer(Bus& bus, Disk& disk, Table& table, Calls& calls,
       settings_(settings),
       machinery_(std::move(machinery)),
       uuid_(std::move(uuid)),
-      tools_{bus, disk, key_of_archive(settings.archive.secret), settings.random_bytes,
-             settings.restore} {}
+      tools_{bus, disk, settings.archive.secret, settings.random_bytes, settings.restore} {}
 
 Task<Result<std::string>> Restorer::prepare() {
   if (!settings_.restore_from.empty()) {
@@ -125,6 +126,7 @@ Task<Result<std::optional<Identity>>> Restorer::attempt(RestoreHeads request) {
     state_ = {RestorePhase::working, state_.nodes,  state.source,
               state.position.index,  state.time_ms, 0,
               state.warnings};
+    if (!check_keys_are_new()) state_.warnings.push_back(kOldKeys);
   };
   DFS_AWAIT_VALUE(const archive::Recovered planned, recoverer.plan());
   tell(planned);
@@ -135,6 +137,7 @@ Task<Result<std::optional<Identity>>> Restorer::attempt(RestoreHeads request) {
     return mark_directory(disk, directory, fresh);
   };
   DFS_AWAIT_VALUE(const std::string word, archive::on_pool(bus_, mark));
+  if (!same_secret(request.confirm, word)) DFS_CO_CHECK(check_keys_are_new());
   DFS_AWAIT_VALUE(const archive::Recovered loaded, recoverer.load());
   tell(loaded);
   DFS_AWAIT_VALUE(const ClusterView cluster,
@@ -143,7 +146,8 @@ Task<Result<std::optional<Identity>>> Restorer::attempt(RestoreHeads request) {
     co_return Error{Code::not_found, "no state of cluster " + tools_.cluster + " has survived"};
   }
   const bool has_keys =
-      settings_.secure && same_secret(request.confirm, restore_word_of(settings_.archive.secret));
+      settings_.secure &&
+      same_secret(request.confirm, restore_word_of(settings_.archive.secret.present()));
   DFS_CO_CHECK(compare_nodes(cluster, has_keys || same_secret(request.confirm, word)));
   DFS_CO_VALUE(state_.incarnation, next_incarnation(cluster));
 
@@ -168,6 +172,20 @@ Task<Result<std::optional<Identity>>> Restorer::attempt(RestoreHeads request) {
   bus_.log(Level::info, "heads restored",
            {{"source", state_.source}, {"index", state_.index}, {"incarnation", next.number}});
   co_return std::optional(identity);
+}
+
+// Old keys still open the beginning of the archive, so a restore would seem to work.
+Result<void> Restorer::check_keys_are_new() const {
+  const auto is_later = [key = tools_.key()](const auto& report) {
+    return archive::has_later_key(key, report.second.mark);
+  };
+  if (std::ranges::none_of(reports_, is_later)) return {};
+  return Error{Code::denied,
+               std::string(kOldKeys) +
+                   ". Start the head with the keys that dfsctl cluster change-sealing-key has "
+                   "saved. To give up all later changes, add --confirm WORD, with the word in " +
+                   restoring_path(settings_.directory) + " on the head",
+               {{"reason", reason::kConfirm}}};
 }
 
 bool Restorer::is_known(const ClusterView& cluster, const NodeReport& report) const {
@@ -211,7 +229,7 @@ Result<void> Restorer::compare_nodes(const ClusterView& cluster, bool confirmed)
 Result<uint64_t> Restorer::next_incarnation(const ClusterView& cluster) const {
   uint64_t highest = cluster.incarnation();
   for (const auto& [name, report] : reports_) {
-    if (!is_known(cluster, report) && !archive::is_proven(tools_.key, report.mark)) continue;
+    if (!is_known(cluster, report) && !archive::is_proven(tools_.key(), report.mark)) continue;
     highest = std::max(highest, report.mark.incarnation);
   }
   if (highest + 1 < kIncarnationsMax) return highest + 1;

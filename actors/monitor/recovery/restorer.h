@@ -37,6 +37,7 @@ class Restorer {
   Task<Result<std::optional<Identity>>> attempt(RestoreHeads request);
   Result<void> compare_nodes(const ClusterView& cluster, bool confirmed);
   Result<uint64_t> next_incarnation(const ClusterView& cluster) const;
+  Result<void> check_keys_are_new() const;
   bool is_known(const ClusterView& cluster, const NodeReport& report) const;
   std::vector<NodeId> reported_nodes() const;
   std::string what_to_do() const;

@@ -84,7 +84,7 @@ Task<Result<void>> MemberFetch::commit(WrittenPack pack) {
   KeepRetrieved command{context_.number, members_};
   for (size_t i = 0; i < members_.size(); ++i) command.objects[i].pack_offset = pack.offsets[i];
   pack.stored.object.grant = {};
-  DFS_CO_CHECK(end_transit(context_.head.settings.transit_key(), pack.stored));
+  DFS_CO_CHECK(end_transit(context_.head.settings.transit_keys(), pack.stored));
   command.packs.push_back(pack.stored);
   DFS_AWAIT_OK(apply_command(context_.head, std::move(command)));
   context_.uploads.end_own_upload(pack.stored.object.layout.object);

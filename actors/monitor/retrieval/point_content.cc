@@ -13,7 +13,7 @@ bool PointObject::has_pool_key() const {
          wrapped_with(row.seal.key.bytes) != kServerKeyId;
 }
 
-Result<PointPools> PointPools::load(Table& point, const std::string& master) {
+Result<PointPools> PointPools::load(Table& point, const SealingKeys& master) {
   Rows rows(point);
   PointPools pools;
   DFS_VALUE(pools.cluster_, ClusterView::load(rows));

@@ -28,7 +28,7 @@ struct PointObject {
 class PointPools {
  public:
   // These two block. `master` is as in PoolKeys.
-  static Result<PointPools> load(Table& point, const std::string& master);
+  static Result<PointPools> load(Table& point, const SealingKeys& master);
   Result<std::vector<PointObject>> describe(Table& point, const std::set<ObjectId>& ids) const;
 
   Result<std::string> open(std::string_view purpose, const std::string& wrapped) const;

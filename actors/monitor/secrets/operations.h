@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/monitor/rows/commands.h"
+#include "actors/monitor/rows/sealing_row.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/grant_keys.h"
 #include "messages/pool_keys.h"
@@ -17,5 +18,6 @@ Result<Done> turn_grant_key(VersionedRows& rows, const TurnGrantKey& request);
 
 // Changes that several operations share.
 void add_pool_key(VersionedRows& rows, const KeptKey& kept, PoolId pool);
+Result<Done> use_sealing_key(VersionedRows& rows, const UseSealingKey& command);
 
 }  // namespace dfs

@@ -13,7 +13,7 @@ namespace dfs {
 class PoolKeys {
  public:
   // All of it outlives the PoolKeys. `master`: the key of keys; empty: keys are kept bare.
-  PoolKeys(Table& table, const ClusterView& cluster, const std::string& master,
+  PoolKeys(Table& table, const ClusterView& cluster, const SealingKeys& master,
            const RandomBytes& random_bytes)
       : table_(table), cluster_(cluster), master_(master), random_bytes_(random_bytes) {}
 
@@ -42,7 +42,7 @@ class PoolKeys {
 
   Table& table_;
   const ClusterView& cluster_;
-  const std::string& master_;
+  const SealingKeys& master_;
   const RandomBytes& random_bytes_;
 };
 

@@ -127,8 +127,8 @@ DaemonSettings LiveSettings::report() const {
 void LiveSettings::blind(std::vector<OwnSetting>& own) const {
   for (OwnSetting& setting : own) {
     if (setting.digest.empty()) continue;
-    const std::string keyed =
-        hmac_sha256(settings_.archive.secret, "zdfs digest of a setting 1 " + setting.digest);
+    const std::string keyed = hmac_sha256(settings_.archive.secret.first(),
+                                          "zdfs digest of a setting 1 " + setting.digest);
     setting.digest = to_hex(keyed.substr(0, kBlindDigestBytes));
   }
 }

@@ -24,6 +24,10 @@ class LiveSettings {
   // Takes the stored settings if they have changed. The plain ones count when it returns, so a new
   // leader calls it before its jobs begin. The clients of other servers follow a moment later.
   void refresh();
+  // This head has another sealing key. The next refresh() tries the settings that did not open.
+  void open_again() {
+    if (!troubles_.empty() && !opening_) version_ = clients_version_ = 0;
+  }
   // Refuses a log-in during that moment, so that the client asks again.
   bool holds_back(const Envelope& envelope);
 

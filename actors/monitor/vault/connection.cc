@@ -29,7 +29,7 @@ Task<Result<void>> confirm_newest_point(const Leadership* head, const OpenVault*
 
 }  // namespace
 
-Blob wrap_vault_key(const VaultKey& key, std::string_view secret, const RandomBytes& random) {
+Blob wrap_vault_key(const VaultKey& key, const SealingKeys& secret, const RandomBytes& random) {
   return {wrap(key_of_keys(secret), kVaultKeyPurpose, encode(key), random)};
 }
 

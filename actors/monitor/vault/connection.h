@@ -28,7 +28,7 @@ struct OpenVault {
 };
 
 // The key for the bucket, as VaultSettingsRow has it.
-Blob wrap_vault_key(const VaultKey& key, std::string_view secret, const RandomBytes& random);
+Blob wrap_vault_key(const VaultKey& key, const SealingKeys& secret, const RandomBytes& random);
 
 class VaultConnection {
  public:

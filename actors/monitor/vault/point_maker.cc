@@ -117,6 +117,7 @@ Task<Result<bool>> PointMaker::begin_pass(const OpenVault* open, JobGate* gate) 
                {head_.cluster.incarnation(), at, {}, head_.settings.head_keys},
                {at.index},
                head_.bus.now() + std::chrono::milliseconds(open->settings.patience_ms)};
+  pass_->point.keys.sealing_ring.clear();  // it may have the next key, and a thief the present one
   pass_->point.release = head_.settings.vault.release;
   pass_->point.origin = open->proof.origin;
   for (const Member& each : replica.members().members) pass_->point.brokers.push_back(each.broker);

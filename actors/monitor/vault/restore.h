@@ -6,6 +6,7 @@
 
 #include "actors/archive/checker.h"
 #include "actors/vault/points.h"
+#include "messages/sealing_keys.h"
 
 namespace dfs {
 
@@ -13,7 +14,7 @@ struct VaultRestore {
   VaultPlace place;
   VaultKey key;
   std::string cluster;
-  std::string secret;  // sealing.key
+  SealingKeys secret;  // sealing.key
   bool rehearses = false;
   Member head;  // it gets the next free number
   int64_t now_ms = 0;

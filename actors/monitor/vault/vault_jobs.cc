@@ -1,6 +1,7 @@
 #include "actors/monitor/vault/vault_jobs.h"
 
 #include "actors/monitor/cluster/pool_room.h"
+#include "actors/monitor/rows/sealing_row.h"
 #include "actors/monitor/vault/doubts.h"
 #include "actors/monitor/vault/shapes.h"
 #include "messages/clocks.h"
@@ -57,6 +58,7 @@ void VaultJobs::stop() {
 }
 
 void VaultJobs::applied(const Command& command) {
+  if (command.type == UseSealingKey::kType) connection_.cancel();  // its stores have the former key
   if (runner_ == nullptr) return;
   switch (command.type == ResumeVault::kType ? Type::KeepVault : command.type) {
     case Type::RemoveVault:

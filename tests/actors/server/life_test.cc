@@ -60,6 +60,19 @@ TEST_CASE("life: a founder tells its password before it saves that it has") {
   CHECK_FALSE(life.state().founding);
 }
 
+TEST_CASE("life: a gateway runs on with a former key while that counts") {
+  TestLife life;
+  life.steps();
+  ServerDuty duty = kUsualDuty;
+  duty.former_gateway_keys = {std::exchange(duty.gateway_key, {"next"})};
+  life.after(duty);
+  CHECK(life.state().gateway_key == duty.gateway_key);
+  CHECK_FALSE(life.begins_anew());
+  duty.former_gateway_keys.clear();
+  life.after(duty);
+  CHECK(life.begins_anew());
+}
+
 TEST_CASE("life: a closed door stops nothing, is named once, and is tried until it opens") {
   TestLife life(kFilesOfHead);
   life.outcomes[open_doors] = Error{Code::usage, "a bad certificate"};

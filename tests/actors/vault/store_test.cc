@@ -13,7 +13,7 @@ namespace {
 const std::string kOwnCluster(32, 'a');
 
 struct StoreRig {
-  Store store_of(const std::string& cluster, const std::string& secret = "secret") {
+  Store store_of(const std::string& cluster, const SealingKeys& secret = "secret") {
     return {bucket.open({}), "s3://b", cluster, secret, true};
   }
   int64_t now_ms = 0;
@@ -36,6 +36,21 @@ TEST_SUITE("vault") {
     CHECK_FALSE(parse_chunk_name(chunk_name({7, 3}) + "0"));
     CHECK_FALSE(parse_chunk_name("objects/notes-of-somebody-else-0000.txt"));
     CHECK(moment_text(86'400'005) == "1970-01-02T00:00:00.005Z");
+  }
+
+  TEST_CASE_FIXTURE(StoreRig, "a new sealing key opens old values, and the old one no new value") {
+    REQUIRE(store.put_label().ok());
+    REQUIRE(store.put("old", {"value"}).ok());
+    SealingKeys ring = store.secret();
+    ring.use("next");
+    Store later = store_of(kOwnCluster, ring);
+    CHECK(later.check_label().ok());
+    CHECK(later.get("old")->view() == "value");
+    REQUIRE(later.put("new", {"value"}).ok());
+    CHECK(store.get("new").code() == Code::corrupt);
+    bucket.refuses = [](const std::string& request) { return request.starts_with("PUT"); };
+    CHECK(later.put("old", {"value"}).ok());
+    CHECK(later.put("old", {"other"}).code() == Code::conflict);
   }
 
   TEST_CASE_FIXTURE(StoreRig, "a value is sealed, bound to its name, and the same each time") {

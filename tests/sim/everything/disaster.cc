@@ -24,6 +24,7 @@ void Disaster::strike(const std::string& backup) {
     head->out_of_service = true;
     if (head != &first || from_backup_ || random_.chance(0.7)) cluster.replace_disk(*head);
   }
+  cluster.hand_out(stage_.saved_keys);
   if (!from_backup_) return;
   for (Process* node : cluster.storages()) lose_archive(*node);
   cluster.restores.clear();

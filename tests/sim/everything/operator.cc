@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "actors/client/recovery/backup.h"
+#include "actors/client/sealing_change.h"
 #include "messages/cluster/jobs.h"
 #include "messages/cluster/moves.h"
 #include "messages/cluster/space.h"
+#include "messages/crypto/join_token.h"
 
 namespace dfs::sim::everything {
 
@@ -36,6 +38,22 @@ const Operator::Action Operator::kActions[] = {
 
 void Operator::begin() {
   flows_.spawn(run());
+  flows_.spawn(keep_changing_key());
+}
+
+// A change waits for all heads, so it has a flow of its own. The end of an era may cut it off.
+Task<void> Operator::keep_changing_key() {
+  for (int change = 0; change < 3; ++change) {
+    DFS_AWAIT(sleep(stage_.client().bus(), random_.between(Duration(0), stage_.scenario.work / 2)));
+    stage_.saved_keys.use(hash_of_token(std::to_string(random_.next())));
+    const Result<void> done = DFS_AWAIT(change_sealing_key(stage_.client(), stage_.saved_keys));
+    stage_.tell("operator", "a new sealing key: " + (done ? "done" : done.error().describe()));
+    if (!done) continue;
+    stage_.count("operator: change the sealing key");
+    const std::string path = stage_.ledger.fresh_name("/sealed") + "-anew";
+    for (const std::string& key : stage_.saved_keys.others()) stage_.hidden_from.emplace(key, path);
+    (void)DFS_AWAIT(stage_.client().make_dir(path, false));
+  }
 }
 
 Task<void> Operator::run() {

@@ -26,6 +26,7 @@ class Operator {
   static const Action kActions[];
 
   Task<void> run();
+  Task<void> keep_changing_key();
   Done order_move();
   Done abort_moves();
   Done set_move_rule();

@@ -12,6 +12,7 @@
 #include "tests/sim/everything/health_drill.h"
 #include "tests/sim/everything/safety_watch.h"
 #include "tests/sim/everything/set_up.h"
+#include "tests/sim/everything/thief.h"
 #include "tests/sim/everything/vault_ordeal.h"
 #include "tests/sim/mounts/audit.h"
 #include "tests/sim/nemesis.h"
@@ -159,6 +160,7 @@ class Run {
     for (int more = 0; more < 15 && exile_.is_under_way(); ++more) let_users_work(seconds(1));
     exile_.end();
     operator_.end();
+    rob_archives(stage_);
     return end_users();
   }
 

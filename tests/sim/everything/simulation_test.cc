@@ -65,6 +65,7 @@ TEST_SUITE("sim") {
         "jobs: an object moves, with transitions alone",
         "jobs: an order is aborted",
         "jobs: an order is done",
+        "operator: change the sealing key",
         "operator: forget history",
         "refused: no_space",
         "refused: over_quota",

@@ -30,7 +30,9 @@ struct Stage {
                in_ms(options.lifecycle_day),
                scenario.nearly_full ? 0 : in_ms(options.history_retention)),
         world(options.seed),
-        cluster(world, options) {}
+        cluster(world, options) {
+    cluster.hand_out(saved_keys);
+  }
 
   // It is an administrator's, and no harm hits it.
   Client& client() { return Cluster::client(cluster.checker()); }
@@ -60,8 +62,11 @@ struct Stage {
   Ledger ledger;  // the flows that end with the world still use it
   World world;
   Cluster cluster;
-  std::set<ObjectId> left_alone;  // a restore has told that their blocks stay
-  std::string ticket;             // of the administrator; empty without log-ins
+  std::set<ObjectId> left_alone;                     // a restore has told that their blocks stay
+  std::string ticket;                                // of the administrator; empty without log-ins
+  SealingKeys saved_keys = "the first sealing key";  // in the copy and the kit of the operator
+  std::map<std::string, std::string>
+      hidden_from;  // for each retired key: a path from after its end
 
  private:
   static int64_t in_ms(Duration time) { return time / std::chrono::milliseconds(1); }

@@ -20,7 +20,7 @@ const VaultKey kSimKey{"owner", {"secret"}};
 VaultDrill::VaultDrill(Stage& stage, SimBucket& bucket, Duration check_period)
     : stage_(stage), bucket_(bucket) {
   const auto open = [&bucket](const VaultPlace&, const VaultKey& key) { return bucket.open(key); };
-  stage.cluster.vault = {open, kVaultSecret, "0.0.0", check_period};
+  stage.cluster.vault = {open, {}, "0.0.0", check_period};
 }
 
 bool VaultDrill::add(AddVault request) {
@@ -30,7 +30,8 @@ bool VaultDrill::add(AddVault request) {
   if (before && !watch) {
     cluster_ = before->cluster;
     const uint64_t keep_ms = request.keep_ms != 0 ? request.keep_ms : kVaultKeepMsDefault;
-    watch.emplace(bucket_, cluster_, static_cast<int64_t>(keep_ms), stage_.findings);
+    watch.emplace(bucket_, cluster_, stage_.saved_keys, static_cast<int64_t>(keep_ms),
+                  stage_.findings);
   }
   const Result<VaultChanged> added = stage_.await(ask_monitor(stage_.client(), request));
   if (!added) stage_.findings.fault("vault add fails: " + added.error().describe());
@@ -104,6 +105,7 @@ Result<int64_t> VaultDrill::restore(const std::string& cluster, size_t nodes, in
   Cluster& machines = stage_.cluster;
   for (Process* head : machines.monitors()) machines.replace_disk(*head);
   for (Process* node : machines.storages()) node->replace_disk();
+  machines.hand_out(stage_.saved_keys);
   Process& head = *machines.monitors().front();
   MonitorSettings settings;
   settings.directory = Cluster::kMonitorDirectory;
@@ -118,13 +120,14 @@ Result<int64_t> VaultDrill::restore(const std::string& cluster, size_t nodes, in
   const VaultRestore order{kSimPlace,
                            kSimKey,
                            cluster,
-                           kVaultSecret,
+                           stage_.saved_keys,
                            rehearses,
                            member,
                            head.right_wall_ms(),
                            random,
                            machinery_of(settings)};
-  vault::Store store(bucket_.open(kSimKey), kSimPlace.address, cluster, kVaultSecret, !rehearses);
+  vault::Store store(bucket_.open(kSimKey), kSimPlace.address, cluster, stage_.saved_keys,
+                     !rehearses);
   vault::PointReader reader(store,
                             [this](Duration pause, const Error&) { stage_.world.run_for(pause); });
   DFS_VALUE(const vault::FoundPoint found, reader.find(until_ms));

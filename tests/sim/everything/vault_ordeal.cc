@@ -14,7 +14,8 @@ bool VaultOrdeal::require(bool holds, const std::string& fault) {
 }
 
 vault::Store VaultOrdeal::open_store() {
-  return {bucket_.open({"owner", {"secret"}}), "s3://sim", drill_.cluster(), kVaultSecret, false};
+  return {bucket_.open({"owner", {"secret"}}), "s3://sim", drill_.cluster(), stage_.saved_keys,
+          false};
 }
 
 bool VaultOrdeal::can_restore(const VaultPoint& point, const std::string& promise,

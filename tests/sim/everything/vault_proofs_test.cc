@@ -289,7 +289,8 @@ TEST_SUITE("sim") {
                     "a rehearsal finds a point with another table, which no check sees") {
     fill(1);
     await_trust();
-    vault::Store store(bucket.open({}), "s3://sim", site.drill.cluster(), kVaultSecret, true);
+    vault::Store store(bucket.open({}), "s3://sim", site.drill.cluster(), site.stage.saved_keys,
+                       true);
     const std::string name = std::prev(bucket.keys.lower_bound("vault"))->first;
     vault::Point forged = *store.get_as<vault::Point>(name);
     forged.at.hash ^= 1;

@@ -58,7 +58,15 @@ Result<void> Disks::save(server::State state) {
 
 Result<void> Disks::install(const HeadKeys& keys) {
   if (!files_.keys) files_.home = is_missing(0) ? 1 : 0;
+  const SealingKeys own = sealing_keys_of(files_.keys.value_or(keys));
   files_.keys = keys;
+  return own.has_all_of(sealing_keys_of(keys)) ? store_sealing_keys(own) : Result<void>();
+}
+
+Result<void> Disks::store_sealing_keys(SealingKeys keys) {
+  if (!files_.keys) return {Code::not_found, "the folder keys is gone"};
+  keys.learn(sealing_keys_of(*files_.keys));
+  set_sealing_keys(*files_.keys, keys);
   return {};
 }
 

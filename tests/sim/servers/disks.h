@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "actors/server/home.h"
+#include "messages/crypto/saved_keys.h"
 #include "tests/sim/process.h"
 
 namespace dfs::sim::servers {
@@ -46,6 +47,7 @@ class Disks : public server::Home {
   Result<void> save(server::State state) override;
   Result<void> install(const HeadKeys& keys) override;
   Result<void> give_up_head(bool keeps_data) override;
+  Result<void> store_sealing_keys(SealingKeys keys);
   Result<void> delete_head_keys() override;
   Result<void> delete_node_keys() override { return {}; }  // simulated links have no keys
 

@@ -1,6 +1,7 @@
 #include "actors/client/key_change.h"
 #include "actors/client/maintenance.h"
 #include "actors/client/recovery/restore_heads.h"
+#include "actors/client/sealing_change.h"
 #include "actors/monitor/monitor_machine.h"
 #include "actors/monitor/vault/restore.h"
 #include "actors/server/ports.h"
@@ -50,12 +51,14 @@ Result<void> await_status(Site& site, const std::string& what,
 
 Result<void> load_vault(Site& site, Machine& machine) {
   const std::string& cluster = site.saved_keys.cluster;
-  const std::string& secret = site.saved_keys.keys.sealing_secret.bytes;
+  const SealingKeys secret = sealing_keys_of(site.saved_keys.keys);
   vault::Store store(site.bucket.open(kBucketKey), kPlace.address, cluster, secret, true);
   vault::PointReader reader(store, [](Duration, const Error&) {});
   DFS_VALUE(const vault::FoundPoint found, reader.find(INT64_MAX));
   machine.flags.recovery = server::Recovery::vault;
-  machine.point = {found.point.keys, found.name.time_ms};
+  HeadKeys keys = found.point.keys;
+  set_sealing_keys(keys, secret);
+  machine.point = {keys, found.name.time_ms};
   machine.load_point = [&]() -> Result<void> {
     MonitorSettings settings;
     settings.directory = server::kHeadFolder;
@@ -138,14 +141,18 @@ Result<void> join_at_used_address(Site& site, Users&) {
 Result<void> change_keys(Site& site, Users&) {
   site.tell("the keys change");
   const HeadKeys fresh = draw_keys(site.world);
+  DFS_VALUE(site.saved_keys,
+            site.await(plan_sealing_change(site.client(), fresh.sealing_secret.bytes, {})));
   site.world.after(site.random.between(0s, 20s), [&machine = site.victim()] {
     machine.power_off();
     machine.power_on();
   });
+  DFS_CHECK(site.await(change_sealing_key(site.client(), sealing_keys_of(site.saved_keys.keys))));
   DFS_CHECK(site.await(change_cluster_key(site.client(), fresh.cluster_secret.bytes, 3min, {})));
   for (Machine* machine : site.members) {
     const Result<HeadKeys> keys = machine->disks().head_files().keys;
-    if (keys && keys->cluster_keys != fresh.cluster_keys)
+    if (keys &&
+        (keys->cluster_keys != fresh.cluster_keys || keys->sealing_secret != fresh.sealing_secret))
       return {Code::denied, machine->name + " keeps an old key"};
   }
   return {};

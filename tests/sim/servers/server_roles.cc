@@ -36,8 +36,7 @@ MonitorSettings head_settings(const Scenario& scenario, const HeadKeys& keys,
   settings.pack_after = 2s;
   settings.upload_lease = settings.history_retention = 20s;
   settings.head_keys = keys;
-  settings.key_of_keys = keys.sealing_secret.bytes;
-  settings.archive = {.kept = true, .tells_nodes = true, .secret = settings.key_of_keys};
+  settings.archive = {.kept = true, .tells_nodes = true};
   settings.random_bytes = random;
   settings.make_grant_key = std::bind_front(random, kGrantKeyBytes);
   settings.replica.log_bytes_kept = scenario.log_bytes_kept;
@@ -46,7 +45,7 @@ MonitorSettings head_settings(const Scenario& scenario, const HeadKeys& keys,
   settings.lock.emplace();
   settings.lock->password_cost = kCheapestPasswordCost;
   settings.lock->random_bytes = random;
-  settings.lock->key_of_keys = settings.key_of_keys;
+  settings.seal_with(sealing_keys_of(keys));
   settings.lock->founding = [](const std::string&) {};
   return settings;
 }
@@ -159,7 +158,7 @@ ServerRoles::Done ServerRoles::start_head(ClusterCard card, bool founds) {
   settings.vault.open = [this](const VaultPlace&, const VaultKey& key) {
     return bucket_.open(key);
   };
-  settings.vault.secret = settings.key_of_keys;
+  settings.store_sealing_keys = std::bind_front(&Disks::store_sealing_keys, &disks_);
   settings.failed = [this](const Error& why) {
     report(
         [why](server::Server& actor) { actor.tell([&](server::Life& life) { life.fail(why); }); });

@@ -78,7 +78,7 @@ Result<void> try_restore(vault::Store& store, const VaultPoint& name, bool with_
   const archive::Machinery machinery = machinery_of(MonitorSettings());
   Replay replay(std::make_shared<MemTable>(), machinery.make_machine, machinery.replica);
   SimDisk disk;
-  DFS_CHECK(reader.load(point, kVaultSecret, replay, disk, "/base"));
+  DFS_CHECK(reader.load(point, store.secret(), replay, disk, "/base"));
   if (!with_content) return {};
   DFS_VALUE(const std::vector<NeededObject> objects, needed_objects(replay.table()));
   for (const NeededObject& object : objects) {

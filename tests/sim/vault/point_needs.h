@@ -5,8 +5,6 @@
 
 namespace dfs::sim {
 
-inline constexpr const char* kVaultSecret = "the sealing key of the simulation";
-
 struct NeededObject {
   uint32_t crc32c = 0;
   std::vector<vault::ChunkName> chunks = {};

@@ -1,17 +1,16 @@
 #include "tests/sim/vault/vault_watch.h"
 
 #include "actors/monitor/monitor_machine.h"
+#include "actors/monitor/rows/sealing_row.h"
 #include "actors/replica/log/log_record.h"
+#include "actors/vault/sealing.h"
 #include "tests/sim/sim_disk.h"
 
 namespace dfs::sim {
 
-VaultWatch::VaultWatch(SimBucket& bucket, const std::string& cluster, int64_t keep_ms,
-                       Findings& findings)
-    : bucket_(bucket),
-      keep_ms_(keep_ms),
-      findings_(findings),
-      store_(bucket.open_directly(), "s3://sim", cluster, kVaultSecret, false) {
+VaultWatch::VaultWatch(SimBucket& bucket, const std::string& cluster, const SealingKeys& kit,
+                       int64_t keep_ms, Findings& findings)
+    : bucket_(bucket), keep_ms_(keep_ms), findings_(findings), cluster_(cluster), kit_(kit) {
   bucket_.changed = std::bind_front(&VaultWatch::changed, this);
 }
 
@@ -22,10 +21,40 @@ std::vector<VaultPoint> VaultWatch::points() const {
   return all;
 }
 
+vault::Store VaultWatch::store_with(const SealingKeys& keys) const {
+  return {bucket_.open_directly(), "s3://sim", cluster_, keys, false};
+}
+
+// The value is the same, and another sealing key has sealed it.
+bool VaultWatch::is_sealed_anew(const std::string& name, const std::string& before) const {
+  const Result<Payload> now = store_with(kit_).get(name);
+  return std::ranges::any_of(kit_.all(), [&](const std::string& key) {
+    const auto then = vault::open_value(vault::key_of_vault(key, cluster_), name, before);
+    return now && then && then->view() == now->view() && !store_with(key).get(name);
+  });
+}
+
+Result<void> VaultWatch::check_secrecy(const std::string& name, const vault::Point& point) {
+  const std::string bytes = encode(point);
+  DFS_VALUE(const auto row, Rows(replay_->table()).get<SealingRow>(keys::kSealing));
+  bool is_later = false;  // than the key of this point
+  for (const std::string& key : kit_.all()) {
+    if (is_later && bytes.find(key) != bytes.npos) return {Code::denied, "it tells a later key"};
+    vault::Store thief = store_with(key);
+    const bool opens = thief.get(name).ok();
+    is_later = is_later || opens;
+    if (!row || row->find_retired(sealing_id_of(key)) == nullptr) continue;
+    if (opens || thief.get(vault::names_of(point.chain).back()))
+      return {Code::denied, "a retired key opens it"};
+    ++findings_.tally["vault: a retired key opens no point"];
+  }
+  return {};
+}
+
 void VaultWatch::changed(const std::string& name, const std::optional<std::string>& before) {
   const auto now = bucket_.keys.find(name);
   if (now == bucket_.keys.end()) return key_went(name);
-  if (before && *before != now->second && !harmed.contains(name))
+  if (before && *before != now->second && !harmed.contains(name) && !is_sealed_anew(name, *before))
     findings_.fault("the key " + name + " gets other content");
   if (!before && name.starts_with(vault::kPoints)) point_came(name);
 }
@@ -79,11 +108,12 @@ Result<void> VaultWatch::build_table(const vault::Point& point) {
     replay_ = std::make_unique<Replay>(std::make_shared<MemTable>(), machinery.make_machine,
                                        machinery.replica);
     SimDisk disk;
-    return vault::PointReader(store_, {}).load(point, kVaultSecret, *replay_, disk, "/base");
+    vault::Store store = store_with(kit_);
+    return vault::PointReader(store, {}).load(point, kit_, *replay_, disk, "/base");
   }
   const std::vector<std::string> names = vault::names_of(chain);
   for (size_t i = chain.parts + known; i < names.size(); ++i) {
-    DFS_VALUE(const Payload piece, store_.get(names[i]));
+    DFS_VALUE(const Payload piece, store_with(kit_).get(names[i]));
     DFS_VALUE(const LogEntries entries, decode_entries(piece.view()));
     DFS_CHECK(replay_->apply(entries));
   }
@@ -93,8 +123,9 @@ Result<void> VaultWatch::build_table(const vault::Point& point) {
 }
 
 Result<std::set<std::string>> VaultWatch::keys_for(const std::string& name) {
-  DFS_VALUE(const auto point, store_.get_as<vault::Point>(name));
+  DFS_VALUE(const auto point, store_with(kit_).get_as<vault::Point>(name));
   DFS_CHECK(build_table(point));
+  DFS_CHECK(check_secrecy(name, point));
   const std::vector<std::string> of_table = vault::names_of(point.chain);
   std::set<std::string> names(of_table.begin(), of_table.end());
   if (point.unreadable != 0) return names;

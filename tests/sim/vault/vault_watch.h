@@ -14,7 +14,9 @@ namespace dfs::sim {
 
 class VaultWatch {
  public:
-  VaultWatch(SimBucket& bucket, const std::string& cluster, int64_t keep_ms, Findings& findings);
+  // `kit` has all sealing keys at any time.
+  VaultWatch(SimBucket& bucket, const std::string& cluster, const SealingKeys& kit, int64_t keep_ms,
+             Findings& findings);
   ~VaultWatch() { bucket_.changed = nullptr; }
   VaultWatch(const VaultWatch&) = delete;
   VaultWatch& operator=(const VaultWatch&) = delete;
@@ -26,6 +28,9 @@ class VaultWatch {
 
  private:
   void changed(const std::string& name, const std::optional<std::string>& before);
+  vault::Store store_with(const SealingKeys& keys) const;
+  bool is_sealed_anew(const std::string& name, const std::string& before) const;
+  Result<void> check_secrecy(const std::string& name, const vault::Point& point);
   void point_came(const std::string& name);
   void key_went(const std::string& name);
   bool has_old_point_after(const std::string& name) const;
@@ -35,7 +40,8 @@ class VaultWatch {
   SimBucket& bucket_;
   const int64_t keep_ms_;
   Findings& findings_;
-  vault::Store store_;
+  const std::string cluster_;
+  const SealingKeys& kit_;
   std::map<std::string, std::set<std::string>> needs_;  // by the names of the points
   vault::Chain built_;                                  // the table is at its end
   std::unique_ptr<Replay> replay_;

@@ -5,6 +5,7 @@
 
 #include "actors/monitor/leader/head_keeper.h"
 #include "actors/monitor/rows/rows.h"
+#include "messages/cluster/sealing.h"
 #include "messages/crypto/join_token.h"
 #include "messages/reasons.h"
 #include "messages/tasks.h"
@@ -153,6 +154,24 @@ TEST_SUITE("monitor") {
     CHECK(key.substr(10) != monitor.duty_of(other)->gateway_key.bytes.substr(10));
     monitor.restart();
     CHECK(monitor.duty_of(one)->gateway_key.bytes == key);
+  }
+
+  TEST_CASE("servers: a gateway's key ends when the sealing key and the cluster's key have ended") {
+    InvitingMonitor monitor;
+    SealingKeys ring = std::string(64, 'c');
+    monitor.settings.seal_with(ring);
+    monitor.settings.store_sealing_keys = [](const SealingKeys&) { return Result<void>(); };
+    monitor.restart();
+    const NodeId node = monitor.add(monitor.invite(Welcome::server));
+    const Blob former = monitor.duty_of(node)->gateway_key;
+    ring.use(std::string(64, 'd'));
+    REQUIRE(monitor.ask(ChangeSealingKey{{ring.present()}, ring.ring()}).ok());
+    CHECK(monitor.duty_of(node)->gateway_key != former);
+    CHECK(monitor.duty_of(node)->former_gateway_keys == std::vector{former});
+    monitor.settings.seal_with(ring);
+    monitor.settings.head_keys.cluster_keys = {std::string(64, 'e')};
+    monitor.restart();
+    CHECK(monitor.duty_of(node)->former_gateway_keys.empty());
   }
 
   TEST_CASE("servers: a cluster without keys makes no invitation") {
