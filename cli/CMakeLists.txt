@@ -141,6 +141,7 @@ dfs_library(dfs_commands
   commands/cluster/heads.cc
   commands/cluster/invite.cc
   commands/cluster/keys.cc
+  commands/cluster/sealing_key.cc
   commands/cluster/maintenance.cc
   commands/cluster/moves.cc
   commands/cluster/health_files.cc
@@ -152,6 +153,7 @@ dfs_library(dfs_commands
   commands/cluster/report.cc
   commands/cluster/settings.cc
   commands/cluster/tasks.cc
+  commands/cluster/tls.cc
   commands/cluster/top.cc
   commands/cluster/trace.cc
   commands/cluster/vault.cc
@@ -187,6 +189,7 @@ dfs_library(dfs_commands
   commands/users/audit.cc
   commands/users/connect.cc
   commands/users/export.cc
+  commands/users/factor.cc
   commands/users/groups.cc
   commands/users/homes.cc
   commands/users/import.cc

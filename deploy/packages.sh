@@ -16,7 +16,7 @@ build=(
   librocksdb-dev libisal-dev libssl-dev libsodium-dev libjemalloc-dev libunistring-dev
   libedit-dev libmicrohttpd-dev libgnutls28-dev libexpat1-dev libfuse3-dev fuse3
   libcurl4-gnutls-dev libzstd-dev python3
-  libldap-dev libjose-dev libjansson-dev libcsv-dev
+  libldap-dev libjose-dev libjansson-dev libcsv-dev liboath-dev libqrencode-dev
   dpkg-dev file
 )
 kube=(libgrpc++-dev libprotobuf-dev protobuf-compiler protobuf-compiler-grpc)
@@ -25,7 +25,7 @@ first=(
   python3-zmq python3-msgpack python3-crc32c python3-cryptography python3-fsspec python3-boto3
   python3-grpcio python3-protobuf python3-pip python3-setuptools python3-wheel
   acl adduser attr ca-certificates curl e2fsprogs iproute2 libseccomp2 man-db netbase openssl
-  procps rsync systemd tzdata unzip zstd slapd ldap-utils
+  procps rsync systemd tzdata unzip zstd slapd ldap-utils oathtool
 )
 # Debian's npm conflicts with a Node.js from elsewhere.
 if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
@@ -37,8 +37,9 @@ deeper=(
   clang libclang-rt-dev lld lintian patch debootstrap time python3-yaml
   wget xfsprogs btrfs-progs tshark prometheus fio zsh fish default-jdk-headless
   samba samba-vfs-modules smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
-  awscli s3cmd rclone restic litmus cadaver davfs2 postgresql
+  awscli s3cmd rclone restic litmus cadaver davfs2 postgresql zbar-tools
   socat nginx caddy user-mode-linux busybox-static nftables qemu-system-x86 xz-utils
+  pebble certbot lego libnss3-tools
 )
 
 wanted=("${build[@]}")

@@ -76,6 +76,7 @@ const std::vector<IncludeRule> kIncludeRules = {
            "actors/common/fill_room.h", "actors/common/disk_hang.h"} +
          kTicketChecker + kSeams + kShared,
      {}},
+    {"actors/monitor/tls/x509.", {"messages/", "actors/monitor/tls/"}, {"gnutls"}},
     {"actors/lock/",
      Words{"messages/", "actors/replica/", "actors/accounts/", "actors/targets/", "actors/lock/"} +
          kSeams + kShared,
@@ -89,6 +90,9 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/accounts/passwords/password_forms.",
      {"actors/accounts/passwords/"},
      {"unictype", "uninorm", "unistr"}},
+    {"actors/accounts/passwords/one_time_codes.",
+     {"messages/", "actors/accounts/passwords/"},
+     {"liboath", "qrencode"}},
     {"actors/accounts/outside/ldap_", {"messages/", "actors/accounts/outside/"}, {"ldap"}},
     {"actors/accounts/outside/name_forms.", {"actors/accounts/outside/"}, {"uninorm"}},
     {"actors/accounts/outside/id_token.",

@@ -79,11 +79,9 @@ std::vector<SettingState> setting_states(const SettingList& list) {
   return states;
 }
 
-Task<Result<std::vector<std::string>>> change_settings(Client& client,
-                                                       std::vector<SettingChange> changes) {
-  const ChangeSettings request{std::move(changes)};
-  if (const char* why = request.invalid()) co_return Error{Code::usage, why};
-  DFS_AWAIT_OK(ask_monitor(client, request));
+namespace {
+
+Task<std::vector<std::string>> await_daemons(Client& client) {
   const Instant end = client.bus().now() + kSettingsTakenWithin;
   while (true) {
     std::vector<std::string> remarks;
@@ -106,6 +104,37 @@ Task<Result<std::vector<std::string>>> change_settings(Client& client,
     if (!waits || client.bus().now() >= end) co_return remarks;
     DFS_AWAIT(sleep(client.bus(), kSettingsLookAgain));
   }
+}
+
+}  // namespace
+
+Task<Result<std::vector<std::string>>> change_settings(Client& client,
+                                                       std::vector<SettingChange> changes) {
+  const ChangeSettings request{std::move(changes)};
+  if (const char* why = request.invalid()) co_return Error{Code::usage, why};
+  DFS_AWAIT_OK(ask_monitor(client, request));
+  std::vector<std::string> remarks = DFS_AWAIT(await_daemons(client));
+  co_return remarks;
+}
+
+Task<Result<std::vector<std::string>>> change_tls(Client& client, ChangeTls request) {
+  if (const char* why = request.invalid()) co_return Error{Code::usage, why};
+  DFS_AWAIT_OK(ask_monitor(client, request));
+  std::vector<std::string> remarks = DFS_AWAIT(await_daemons(client));
+  const GetTls question;
+  const Result<TlsStatus> status = DFS_AWAIT(ask_monitor(client, question));
+  if (!status || request.action == "challenge") co_return remarks;
+  if (status->source == tls_source::kStored && request.action != "set")
+    remarks.emplace_back("the gateways serve the stored certificate until: dfsctl tls unset");
+  for (const TlsOfGateway& each : status->gateways) {
+    if (each.source == tls_source::kFiles) {
+      remarks.push_back(each.gateway + " keeps its own tls-certificate; remove that setting there");
+    } else if (each.source == tls_source::kNone && status->source != tls_source::kNone) {
+      remarks.push_back(each.gateway +
+                        " has no certificate; it needs this release and an s3-ticket");
+    }
+  }
+  co_return remarks;
 }
 
 }  // namespace dfs

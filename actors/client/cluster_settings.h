@@ -7,6 +7,7 @@
 #include "actors/client/client.h"
 #include "messages/cluster/log_in_trial.h"
 #include "messages/cluster/stored_settings.h"
+#include "messages/cluster/tls.h"
 
 namespace dfs {
 
@@ -45,6 +46,9 @@ AgreeingDaemons agreeing_in(const std::vector<DaemonSettings>& daemons, const st
 // sentence for each daemon that does not.
 Task<Result<std::vector<std::string>>> change_settings(Client& client,
                                                        std::vector<SettingChange> changes);
+
+// The same for TLS. It also names each gateway that serves no certificate of the cluster.
+Task<Result<std::vector<std::string>>> change_tls(Client& client, ChangeTls request);
 
 // It waits up to 50 s for the directory and the provider.
 Task<Result<LogInsTried>> try_log_ins(Client& client, TryLogIns request);

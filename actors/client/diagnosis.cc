@@ -181,7 +181,7 @@ Diagnoses diagnose_expiry(const Symptoms& symptoms) {
     const bool is_certificate = ending.kind == "certificate";
     const std::string what = "the " + ending.kind + " \"" + ending.name + "\"" +
                              (ending.user.empty() ? "" : " of " + ending.user);
-    std::string remedy = is_certificate ? "replace its two files; the gateway reads them by itself"
+    std::string remedy = is_certificate ? "replace its two files, or store it with: dfsctl tls set"
                                         : "make a new one with: dfsctl token create";
     const int64_t left_ms = ending.ends_ms - symptoms.status.heads.time_ms;
     found.push_back(left_ms <= 0 ? problem(what + " has ended", std::move(remedy))

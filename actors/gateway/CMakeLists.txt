@@ -42,6 +42,7 @@ dfs_library(dfs_gateway
   common/file_content.cc
   common/heads_link.cc
   common/hot_objects.cc
+  common/long_requests.cc
   common/paths.cc
   common/sessions.cc
   dav/changes.cc
@@ -72,6 +73,7 @@ dfs_library(dfs_gateway
   http/http_server.cc
   http/http_time.cc
   http/mailbox.cc
+  http/occupancy.cc
   http/port.cc
   http/proxies.cc
   http/ranges.cc
@@ -84,6 +86,7 @@ dfs_library(dfs_gateway
   rest/cluster_handlers.cc
   rest/document_handlers.cc
   rest/event_handlers.cc
+  rest/factor_handlers.cc
   rest/file_handlers.cc
   rest/fsck_run.cc
   rest/group_handlers.cc
@@ -104,7 +107,9 @@ dfs_library(dfs_gateway
   rest/session_handlers.cc
   rest/setting_handlers.cc
   rest/snapshot_handlers.cc
+  rest/strict_body.cc
   rest/ticket_link_handlers.cc
+  rest/tls_handlers.cc
   rest/transfer_handlers.cc
   rest/trash_handlers.cc
   rest/tus.cc
@@ -163,6 +168,9 @@ dfs_library(dfs_gateway
   s3/temporary_keys.cc
   s3/usable_buckets.cc
   s3/writes.cc
+  tls/cluster_tls.cc
+  tls/lobby.cc
+  tls/plain_gate.cc
   ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
 target_link_libraries(dfs_gateway
   PUBLIC dfs_client dfs_policies

@@ -36,6 +36,11 @@ void CertificateWatch::start(uint32_t port) {
   look();
 }
 
+void CertificateWatch::stop() {
+  port_ = 0;
+  bus_.cancel(note_timer_);
+}
+
 void CertificateWatch::look() {
   if (!read_) return;
   bus_.cancel(look_timer_);

@@ -24,6 +24,7 @@ class CertificateWatch {
   // `usage`: the certificate is no good.
   Result<void> take(const CertificateText& text);
   void start(uint32_t port);
+  void stop();  // the gateway has no certificate any more
   // Reads the files now. If they are no good, the present certificate stays.
   void look();
   // Why the files were no good at the last two looks, or empty.

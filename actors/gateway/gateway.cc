@@ -6,12 +6,14 @@
 #include "actors/gateway/front.h"
 #include "actors/gateway/http/port.h"
 #include "actors/gateway/servers.h"
+#include "actors/gateway/tls/cluster_tls.h"
 
 namespace dfs {
 
 namespace {
 
 constexpr Duration kPolicyAgain = std::chrono::milliseconds(100);
+constexpr Duration kSchemeAwaited = std::chrono::seconds(3);
 
 gateway::s3::Settings with_targets(gateway::s3::Settings s3, const gateway::Webhooks& webhooks) {
   for (const auto& [name, webhook] : webhooks) s3.targets.insert(name);
@@ -35,10 +37,17 @@ struct Gateway::State {
                  std::bind_front(&State::hand_over, this, Kind::web)),
         s3_port(bus, watching, crew->traffic, crew->members.size(), settings.http.connections_max,
                 std::bind_front(&State::hand_over, this, Kind::s3)),
+        redirect_port(bus, watching, crew->traffic, 1, settings.http.connections_max,
+                      std::bind_front(&State::hand_over, this, Kind::redirect)),
+        redirect_listen(settings.redirect_listen),
+        needs_redirect(settings.needs_redirect),
         http(settings.http),
         needs_ports(settings.needs_ports),
         certificates(bus, front.sessions().guest()->client, settings.read_certificate,
                      [this](const auto& certificate) { use(certificate); }),
+        tls(settings.tls, !settings.s3.ticket.empty(),
+            std::bind_front(&gateway::CertificateWatch::take, &certificates)),
+        own_bus(bus),
         senders(front.sessions().guest()->client, watching, crew->traffic, settings.s3.ticket,
                 settings.s3.root),
         webhooks(settings.webhooks),
@@ -50,6 +59,10 @@ struct Gateway::State {
     self.key.bytes = settings.s3.ticket.substr(0, kTicketBytesMax);
     self.serves_s3 = !settings.s3.listen.empty();
     self.settings.own = settings.own;
+    front.heads().heard = [this](const GatewayOrders& orders) {
+      tls.follow(orders);
+      show_scheme();
+    };
     front.heads().unsettled = settings.unsettled;
     front.heads().condition = [this, &bus, version = settings.version, started = bus.now()] {
       return condition(version, started, bus.now());
@@ -90,7 +103,22 @@ struct Gateway::State {
     crew->tell_all([certificate](Member& member) { member.servers->use(certificate); });
   }
 
-  bool is_secure() const { return !http.certificate.empty(); }
+  bool is_secure() const { return tls.scheme() == gateway::Scheme::https; }
+
+  // Tells all parts how the ports speak now.
+  void show_scheme() {
+    front.use(s3, {url_of(web_port), url_of(s3_port), tls.authority()});
+    const uint16_t port = web_port.number() != 0 ? web_port.number() : s3_port.number();
+    if (!is_secure()) {
+      crew->traffic.certificate_ends_ms = 0;
+      certificates.stop();
+    } else if (crew->traffic.certificate_ends_ms != 0 && port != 0) {
+      certificates.start(port);
+    }
+    const gateway::PlainRules rules{tls.scheme(), web_port.number(), tls.challenges()};
+    if (std::exchange(plain_rules, rules) == rules) return;
+    crew->tell_all([rules](Member& member) { member.servers->follow(rules); });
+  }
 
   // Empty if the port is not open.
   std::string url_of(const gateway::HttpPort& port) const {
@@ -106,13 +134,18 @@ struct Gateway::State {
 
   GatewayCondition condition(const std::string& version, Instant started, Instant now) {
     const std::string of_web = web_port.overload();
-    return {.version = version,
-            .uptime_ms = static_cast<uint64_t>((now - started) / std::chrono::milliseconds(1)),
-            .certificate_ends_ms = crew->traffic.certificate_ends_ms,
-            .certificate_trouble = certificates.trouble().substr(0, kTroubleBytesMax),
-            .overload = of_web.empty() ? s3_port.overload() : of_web,
-            .lacks_memory = front.uploads().is_starved(now),
-            .probe_failure = probe.failure().substr(0, kTroubleBytesMax)};
+    GatewayTls of_tls = tls.own();
+    of_tls.is_exposed =
+        tls.scheme() == gateway::Scheme::http && (web_port.is_exposed() || s3_port.is_exposed());
+    return {
+        .version = version,
+        .uptime_ms = static_cast<uint64_t>((now - started) / std::chrono::milliseconds(1)),
+        .certificate_ends_ms = crew->traffic.certificate_ends_ms,
+        .certificate_trouble = (certificates.trouble() + tls.trouble()).substr(0, kTroubleBytesMax),
+        .overload = of_web.empty() ? s3_port.overload() : of_web,
+        .lacks_memory = front.uploads().is_starved(now),
+        .probe_failure = probe.failure().substr(0, kTroubleBytesMax),
+        .tls = of_tls};
   }
 
   Result<void> open_ports() {
@@ -120,14 +153,23 @@ struct Gateway::State {
     Result<void> of_s3;
     if (web_port.address().empty()) of_web = web_port.open(http.listen);
     if (self.serves_s3 && s3_port.address().empty()) of_s3 = s3_port.open(s3.settings().listen);
-    front.use(s3, {url_of(web_port), url_of(s3_port)});
-    const uint16_t port = of_web ? web_port.number() : s3_port.number();
-    if (is_secure() && port != 0) certificates.start(port);
-    return of_web ? of_s3 : of_web;
+    show_scheme();
+    DFS_CHECK(of_web);
+    const Result<void> of_redirect = open_redirect();
+    return of_s3 ? of_redirect : of_s3;
+  }
+
+  Result<void> open_redirect() {
+    if (redirect_listen.empty() || !redirect_port.address().empty()) return {};
+    Result<void> opened = redirect_port.open(redirect_listen);
+    if (opened || needs_redirect) return opened;
+    redirect_listen.clear();
+    own_bus.log(Level::warn, "port 80 does not redirect", {{"why", opened.error().text}});
+    return {};
   }
 
   Result<void> start() {
-    if (is_secure()) DFS_CHECK(certificates.take({http.certificate, http.certificate_key}));
+    if (tls.own().has_files) DFS_CHECK(certificates.take({http.certificate, http.certificate_key}));
     DFS_CHECK(servers.start());
     const Result<void> opened = open_ports();
     if (needs_ports) DFS_CHECK(opened);
@@ -173,6 +215,7 @@ struct Gateway::State {
     probe.stop();
     web_port.close();
     s3_port.close();
+    redirect_port.close();
     front.close();
     crew->ask_all(
         [](Member& member, gateway::Crew::Done done) {
@@ -193,9 +236,16 @@ struct Gateway::State {
   gateway::Servers servers;  // its flows use the above
   gateway::HttpPort web_port;
   gateway::HttpPort s3_port;
+  gateway::HttpPort redirect_port;
+  std::string redirect_listen;
+  const bool needs_redirect;
   const gateway::HttpSettings http;
   const bool needs_ports;
   gateway::CertificateWatch certificates;
+  gateway::ClusterTls tls;
+  gateway::PlainRules plain_rules;  // that the actors have
+  Bus& own_bus;
+  const Instant begun = own_bus.now();
   gateway::EventSenders senders;
   gateway::Webhooks webhooks;
   const std::function<GatewayPolicy(const SettingValues&)> policy_of;
@@ -246,6 +296,10 @@ void Gateway::stop(std::function<void()> stopped) {
   state_->stopping.spawn(state_->leave(one_less));  // first: it ends a change of the senders
   state_->senders.stop(one_less);
   state_->finish_requests(one_less);
+}
+
+bool Gateway::awaits_scheme() const {
+  return !state_->tls.has_heard() && state_->own_bus.now() - state_->begun < kSchemeAwaited;
 }
 
 std::string Gateway::address() const {

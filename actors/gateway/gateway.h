@@ -13,6 +13,7 @@
 #include "broker/watching.h"
 #include "messages/cluster/probes.h"
 #include "messages/cluster/stored_settings.h"
+#include "messages/cluster/tls.h"
 
 namespace dfs {
 
@@ -42,6 +43,9 @@ struct GatewaySettings {
   Duration probe_period = {};  // between two requests to its own ports; 0: it sends none
   std::string version = {};    // of the program
   std::function<ProbeTarget()> probe_target = {};  // needed with a `probe_period`
+  GatewayTls tls = {};
+  std::string redirect_listen = {};  // HOST:PORT that leads browsers to `http.listen`; empty: none
+  bool needs_redirect = false;       // false: another program may have that port
 };
 
 namespace gateway {
@@ -74,6 +78,8 @@ class Gateway : public Actor {
   // "http://127.0.0.1:8080", once it is started.
   std::string address() const;
   std::string s3_address() const;  // empty without S3
+  // Whether the scheme of these two may still change, in the first 3 s without a word of the heads.
+  bool awaits_scheme() const;
 
  private:
   struct State;

@@ -22,6 +22,7 @@ dfs_library(dfs_monitor
   server_requests.cc
   status.cc
   table_questions.cc
+  tls_requests.cc
   vault_requests.cc
   buckets/bucket_quota.cc
   buckets/buckets.cc
@@ -212,9 +213,12 @@ dfs_library(dfs_monitor
   secrets/change_pool_keys.cc
   secrets/key_copies.cc
   secrets/key_rounds.cc
+  secrets/use_sealing_key.cc
   secrets/grant_keys.cc
   secrets/grants.cc
   secrets/pool_keys.cc
+  sealing/key_ring.cc
+  sealing/sealing_change.cc
   settings/live_settings.cc
   settings/log_in_trials.cc
   settings/role_users.cc
@@ -224,6 +228,10 @@ dfs_library(dfs_monitor
   tallies/tallies.cc
   tallies/tree_tallies.cc
   tallies/vault_ledger.cc
+  tls/host_names.cc
+  tls/stored_tls.cc
+  tls/x509.cc
+  tree/anchors.cc
   tree/bucket_rows.cc
   tree/count_quotas.cc
   tree/fences.cc
@@ -305,11 +313,13 @@ dfs_library(dfs_monitor
   retrieval/retriever.cc
   retrieval/strangers.cc
   retrieval/vault_object.cc)
+pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 target_link_libraries(dfs_monitor
   PUBLIC dfs_messages dfs_archive dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
     dfs_node_probe dfs_ticket_checker dfs_vault
-  PRIVATE dfs_client dfs_join_token)
+  PRIVATE dfs_client dfs_join_token PkgConfig::GNUTLS)
 dfs_part(dfs_monitor cold OPTIONS ${DFS_COLD} SOURCES
   administration.cc archive_requests.cc head_requests.cc maintenance_requests.cc server_requests.cc
+  tls_requests.cc tls/
   status.cc vault_requests.cc health/ jobs/ mounts/snapshot_gates.cc mounts/whole_moments.cc
   moves/ recovery/ settings/ vault/ cluster/reseating.cc leader/block_audit.cc retrieval)

@@ -22,11 +22,13 @@
 #include "actors/monitor/member_relay.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/retrieval_requests.h"
+#include "actors/monitor/sealing/sealing_change.h"
 #include "actors/monitor/server_requests.h"
 #include "actors/monitor/settings/log_in_trials.h"
 #include "actors/monitor/settings/setting_requests.h"
 #include "actors/monitor/status.h"
 #include "actors/monitor/table_questions.h"
+#include "actors/monitor/tls_requests.h"
 #include "actors/monitor/vault_requests.h"
 
 namespace dfs {
@@ -39,6 +41,7 @@ struct Monitor::State : Service {
   void open();
   void report_ready(Result<void> outcome);
   void lead();
+  void take_sealing_keys();
   void renew_reign();
   void create_cluster();
   void serve();
@@ -59,16 +62,16 @@ struct Monitor::State : Service {
 
   // The parts that have handlers on(), or functions that a row of the table of operations names.
   auto handlers() {
-    return std::tie(questions, files, commits, joined, leases, keys, servers, administration,
-                    maintenance, archive, vault, retrievals, census, heads, status,
+    return std::tie(questions, files, commits, joined, leases, keys, key_ring, sealing, servers,
+                    administration, maintenance, archive, vault, retrievals, census, heads, status,
                     setting_requests, health.gateways, health.caller, health.alarm, health.book,
-                    trials, trends);
+                    tls_requests, trials, trends);
   }
 
   Bus& bus;
   Disk& disk;
   Table& table;
-  MonitorSettings settings;  // only `live_settings` changes them
+  MonitorSettings settings;  // only `live_settings` and `key_ring` change them
   const ToldKeys told_keys{settings.head_keys};
   MonitorMachine machine;
   Replica replica;
@@ -81,6 +84,7 @@ struct Monitor::State : Service {
   std::function<void(Result<void>)> ready;  // until it was called
   bool begun = false;                       // replica.open() was called
   bool stopping = false;
+  bool awaits_key = false;  // it was elected, but lacks the present sealing key
   Instant started;
   std::optional<Announcer> announcer;  // that it serves whoever can do with a replica
   Members members;
@@ -101,6 +105,8 @@ struct Monitor::State : Service {
   JoinedRequests joined;
   LeaseRequests leases;
   KeyRequests keys;
+  KeyRing key_ring{leadership, settings, [this] { take_sealing_keys(); }};
+  SealingChange sealing{leadership, key_ring, [this] { return authority.asker().user; }};
   ServerRequests servers;
   Administration administration;
   MaintenanceRequests maintenance;
@@ -113,6 +119,7 @@ struct Monitor::State : Service {
   LiveSettings live_settings;
   HealthWatch health;
   SettingRequests setting_requests;
+  TlsRequests tls_requests{leadership, live_settings, setting_requests, health.gateways};
   LogInTrials trials;
   TrendKeeper trends;
 

@@ -324,6 +324,9 @@ constexpr OperationRow kRows[] = {
     change<TestHealthWebhook>(Access::admins, kWhileRebuilding),
     change<MuteFinding>(Access::admins, kWhileRebuilding),
     change<TryLogIns>(Access::admins),
+    change<ChangeTls>(Access::admins),
+    question<GetTls>(Access::admins),
+    question<GetTlsAuthority>(Access::everybody),
     question<GetTrends>(Access::admins),
     change<ShareTrends>(Access::heads_or_admins, kWhileRebuilding),
 
@@ -333,6 +336,8 @@ constexpr OperationRow kRows[] = {
     change<ExportKeys, note_keys_exported, kServersLevel>(Access::admins, kWhileRebuilding),
     change<ConfirmKeys, confirm_keys, kServersLevel>(Access::admins, kWhileRebuilding),
     change<ChangeKeys>(Access::admins),
+    change<ChangeSealingKey>(Access::admins),
+    change<ShareSealingKeys>(Access::heads_or_admins, kAnyHead | kWhileRebuilding),
     change<RotateGrantKey>(Access::admins, kWhileRebuilding),
     change<RotatePoolKey, rotate_pool_key>(Access::admins),
     change<ExportPoolKeys, note_key_export>(Access::admins, kWhileRebuilding),
@@ -451,6 +456,7 @@ constexpr OperationRow kRows[] = {
     log_only<NoteDenied, note_denied>(),
     log_only<NoteKeysGiven, note_keys_given, 8>(),
     log_only<NoteKeyChange, note_key_change, kFencingLevel>(),
+    log_only<UseSealingKey, use_sealing_key, kFencingLevel>(),
     log_only<BecomeLeader, become_leader>(),
     log_only<ChangeMembers, change_members>(),
 };

@@ -48,6 +48,7 @@ struct ServerOptions {
   std::string secrets_directory;
   FromVaultOptions from_vault;
   std::string former_key;
+  bool wants_tls = false;
   bool replaces = false;  // see GetServerDuty
   Duration probe_period = std::chrono::minutes(1);
 };
@@ -120,7 +121,8 @@ struct DaemonOptions {
   gateway::WebhookOptions webhooks;
   std::string tls_certificate;
   std::string tls_key;
-  std::string console;  // a directory; empty: what is in the program
+  std::string redirect_listen = "auto";  // or "off", or HOST:PORT
+  std::string console;                   // a directory; empty: what is in the program
   bool spread_reads = false;
   uint64_t hot_memory = 64 << 20;
   uint32_t gateway_threads = 0;  // 0: see gateway_actors()

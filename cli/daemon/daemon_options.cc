@@ -221,6 +221,10 @@ Result<void> check_gateway(const DaemonOptions& options) {
   if (colon == std::string::npos || colon == 0 || colon + 1 == options.listen.size()) {
     return misuse("--listen " + options.listen + " is not HOST:PORT");
   }
+  const std::string& redirect = options.redirect_listen;
+  if (redirect != "auto" && redirect != "off" && redirect.find(':') == std::string::npos) {
+    return misuse("--redirect-listen " + redirect + " is not HOST:PORT, auto or off");
+  }
   if (options.tls_certificate.empty() != options.tls_key.empty()) {
     return misuse("--tls-certificate and --tls-key go together");
   }

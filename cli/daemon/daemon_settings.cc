@@ -348,6 +348,8 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
   settings.add("tls-certificate", options.tls_certificate,
                "PEM file with the certificate and its chain; with it, the gateway speaks HTTPS");
   settings.add("tls-key", options.tls_key, "PEM file with the key of the certificate");
+  settings.add("redirect-listen", options.redirect_listen,
+               "HOST:PORT that redirects to the console, or off; auto: port 80 beside port 443");
   settings.add("trusted-proxy", options.http.proxies.trusted,
                "IP address or network of a reverse proxy whose X-Forwarded headers count "
                "(repeatable)");
@@ -447,6 +449,8 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
   add_advertise(settings, options);
   settings.default_in_words("the address of this machine");
   settings.add("console-listen", server.console_listen, "HOST:PORT for browsers, REST and WebDAV");
+  settings.add("tls", server.wants_tls,
+               "turn on HTTPS for all servers, as dfsctl tls on does; dfsctl tls off wins over it");
   settings.add("host", options.storage.host, "the machine; copies of a block go to different ones");
   settings.default_in_words("NAME@ADDRESS");
   settings.add_duration("probe-period", server.probe_period,

@@ -95,8 +95,11 @@ Result<void> ServerOutput::welcome(const std::optional<server::FoundedCluster>& 
   }
   if (!wanted.secrets_directory.empty())
     DFS_CHECK(write_first_secrets(wanted.secrets_directory, *founded));
-  return tell(
-      welcome_text(*founded, console, url_of(doors.s3), plan_.home.path() + server::kKeysFolder));
+  std::string text =
+      welcome_text(*founded, console, url_of(doors.s3), plan_.home.path() + server::kKeysFolder);
+  if (wanted.wants_tls)
+    text += "Browsers and S3 clients must trust this file:\n  dfsctl tls authority > zdfs-ca.crt\n";
+  return tell(text);
 }
 
 Result<void> ServerOutput::announce_ready(const ClusterCard& card, const OpenDoors& doors) {

@@ -32,6 +32,8 @@ std::vector<std::pair<std::string, std::string>> ports_of(const DaemonOptions& o
     ports.emplace_back(endpoint_after(options.listen, port), "listen");
   ports.emplace_back("tcp://" + options.server.console_listen, "console-listen");
   if (!options.s3.listen.empty()) ports.emplace_back("tcp://" + options.s3.listen, "s3-listen");
+  if (options.redirect_listen.find(':') != std::string::npos)
+    ports.emplace_back("tcp://" + options.redirect_listen, "redirect-listen");
   return ports;
 }
 
@@ -40,8 +42,8 @@ void listen_in_family_of(const std::string& host, DaemonOptions& options) {
   const auto numbers = numbers_of(parse_address(host, 1).text());
   if (!numbers || !std::ranges::all_of(*numbers, is_ipv6)) return;
   constexpr std::string_view kAll = "0.0.0.0";
-  for (std::string* listen :
-       {&options.listen, &options.server.console_listen, &options.s3.listen}) {
+  for (std::string* listen : {&options.listen, &options.server.console_listen, &options.s3.listen,
+                              &options.redirect_listen}) {
     const size_t at = listen->rfind('/') + 1;
     if (listen->compare(at, kAll.size(), kAll) == 0) listen->replace(at, kAll.size(), "[::]");
   }
@@ -156,6 +158,8 @@ Result<void> check_named_files(const DaemonOptions& options) {
 Result<void> check_ports(const DaemonOptions& options, const DaemonOptions* running) {
   std::set<int> own;
   if (running != nullptr) {
+    if (running->redirect_listen == "auto" && running->server.console_listen.ends_with(":443"))
+      own.insert(80);
     for (const auto& port : ports_of(*running)) own.insert(parse_endpoint(port.first).port);
   }
   for (const auto& [endpoint, setting] : ports_of(options)) {

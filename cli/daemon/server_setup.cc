@@ -304,8 +304,8 @@ void add_setup_command(CLI::App& app, int& status) {
   auto wish = std::make_shared<SetupWish>();
   wish->settings = std::make_unique<Settings>(*command, "DFSD_CONFIG");
   add_settings(*wish->settings, Role::server, wish->options);
-  const std::set<std::string> shown = {"--help",      "--data",    "--join",      "--listen",
-                                       "--advertise", "--restore", "--from-vault"};
+  const std::set<std::string> shown = {"--help",      "--data",    "--join",       "--listen",
+                                       "--advertise", "--restore", "--from-vault", "--tls"};
   for (CLI::Option* option : command->get_options()) {
     option->group(shown.contains(option->get_name()) ? "Options" : "");
   }

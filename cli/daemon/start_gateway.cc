@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <future>
+#include <thread>
 
 #include "actors/gateway/gateway.h"
 #include "actors/gateway/worker.h"
 #include "broker/watching.h"
 #include "broker/whole_file.h"
+#include "cli/daemon/own_address.h"
 #include "cli/daemon/stored_options.h"
 #include "cli/parsing/exit_codes.h"
 
@@ -42,6 +44,26 @@ Result<gateway::CertificateText> read_certificate(const std::string& chain,
   DFS_VALUE(text.chain, read_file(chain));
   DFS_VALUE(text.key, read_file(key));
   return text;
+}
+
+// The leader decides which of them a certificate gets.
+std::vector<std::string> names_of_machine(const DaemonOptions& options) {
+  const std::string name = machine_name();
+  const std::string label = name.substr(0, name.find('.'));
+  std::vector<std::string> names = {name, label, label + ".local"};
+  for (const std::string& listen : {options.listen, options.s3.listen})
+    names.push_back(listen.substr(0, std::min(listen.rfind(':'), kTlsNameBytesMax)));
+  for (const server::InterfaceAddress& own : look_at_network().addresses) {
+    if (names.size() < kTlsNamesMax) names.push_back(own.host);
+  }
+  return names;
+}
+
+std::string redirect_address(const DaemonOptions& options) {
+  if (options.redirect_listen == "off") return {};
+  if (options.redirect_listen != "auto") return options.redirect_listen;
+  const std::string& listen = options.listen;
+  return listen.ends_with(":443") ? listen.substr(0, listen.rfind(':')) + ":80" : "";
 }
 
 GatewayPolicy gateway_policy(const DaemonOptions& own, const SettingValues& stored) {
@@ -123,6 +145,11 @@ Result<GatewaySettings> gateway_settings(const DaemonOptions& options) {
   DaemonOptions own = options;
   own.s3 = settings.s3;
   settings.policy_of = std::bind_front(gateway_policy, std::move(own));
+  settings.tls = {.names = names_of_machine(options),
+                  .has_files = !options.tls_certificate.empty(),
+                  .is_wanted = options.server.wants_tls};
+  settings.redirect_listen = redirect_address(options);
+  settings.needs_redirect = options.redirect_listen != "auto";
   if (!options.tls_certificate.empty()) {
     settings.read_certificate =
         std::bind_front(read_certificate, options.tls_certificate, options.tls_key);
@@ -151,14 +178,18 @@ Result<RunningGateway> start_gateway(Process& process, const DaemonOptions& opti
 }
 
 OpenDoors RunningGateway::open_ports() const {
-  const auto told = std::make_shared<std::promise<OpenDoors>>();
-  std::future<OpenDoors> doors = told->get_future();
-  actors.back().thread->post([told](Actor& running) {
-    auto& gateway = static_cast<Gateway&>(running);
-    const Result<void> opened = gateway.open_ports();
-    told->set_value({gateway.address(), gateway.s3_address(), opened});
-  });
-  return doors.get();
+  while (true) {
+    const auto told = std::make_shared<std::promise<std::optional<OpenDoors>>>();
+    std::future<std::optional<OpenDoors>> answer = told->get_future();
+    actors.back().thread->post([told](Actor& running) {
+      auto& gateway = static_cast<Gateway&>(running);
+      if (gateway.awaits_scheme()) return told->set_value(std::nullopt);
+      const Result<void> opened = gateway.open_ports();
+      told->set_value(OpenDoors{gateway.address(), gateway.s3_address(), opened});
+    });
+    if (std::optional<OpenDoors> doors = answer.get()) return std::move(*doors);
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
 }
 
 void RunningGateway::add_broker(const Link& broker) const {

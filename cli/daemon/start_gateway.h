@@ -23,7 +23,7 @@ struct OpenDoors {
 struct RunningGateway {
   std::vector<GatewayActor> actors;
 
-  // Tries the ports that are not open yet. It waits for the main actor.
+  // Tries the ports that are not open yet. It waits for the main actor, and for its scheme.
   OpenDoors open_ports() const;
   void add_broker(const Link& broker) const;
 };

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "broker/whole_file.h"
+#include "messages/cluster/tls.h"
 #include "messages/crypto/hashes.h"
 #include "messages/utf8.h"
 
@@ -264,6 +265,7 @@ StoredOptions with_stored(Role role, DaemonOptions own, const SettingValues& sto
   const std::vector<MarkedSetting> marked = declared.settings.marked();
   const std::vector<SettingView> of_all_roles = storable_settings();
   for (const SettingValue& value : stored) {
+    if (tls_setting::is_one(value.name)) continue;
     if (std::ranges::count(of_all_roles, value.name, &SettingView::name) == 0) {
       made.troubles.push_back("this version does not know " + value.name);
     }
@@ -312,6 +314,8 @@ Result<std::vector<CheckedSetting>> change_stored(SettingValues& stored,
   const std::vector<MarkedSetting> marked = declared.settings.marked();
   std::vector<CheckedSetting> touched;
   for (const SettingChange& change : changes) {
+    if (change.name == "tls" || change.name.starts_with("tls-"))
+      return Error{Code::usage, "TLS has commands of its own; see dfsctl tls --help"};
     const auto old = std::ranges::find(stored, change.name, &SettingValue::name);
     const MarkedSetting* const setting = find_storable(marked, change.name);
     CheckedSetting now{{change.name}};

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "messages/cluster/stored_settings.h"
+#include "messages/cluster/tls.h"
 
 namespace dfs {
 
@@ -25,8 +26,9 @@ struct GatewayCondition {
   std::string overload = {};             // why new connections wait
   bool lacks_memory = false;             // an upload has waited for it in vain
   std::string probe_failure = {};        // why it gets no answer from one of its own ports
+  GatewayTls tls = {};
   DFS_FIELDS(version, uptime_ms, certificate_ends_ms, certificate_trouble, overload, lacks_memory,
-             probe_failure)
+             probe_failure, tls)
 };
 
 // What a gateway needs from the heads to serve.
@@ -36,7 +38,8 @@ struct GatewayOrders {
   Blob pass = {};               // proves later that this gateway has had a good key
   uint64_t version = 0;         // of the stored settings
   SettingValues values = {};    // those of gateways; only if the report has another version
-  DFS_MESSAGE(GatewayOrders, refusal, standstill, pass, version, values)
+  TlsOrders tls = {};
+  DFS_MESSAGE(GatewayOrders, refusal, standstill, pass, version, values, tls)
 };
 // A gateway tells that it runs. It needs no ticket. Without a good key or a pass, it gets no
 // settings, and does not count for the health.
@@ -63,6 +66,9 @@ struct ReportGateway {
       return "trouble is long";
     }
     if (condition.version.size() > kNameBytesMax) return "version is long";
+    if (!are_few_tls_names(condition.tls.names) || condition.tls.stamp.size() > kNameBytesMax) {
+      return "there are more than 64 names, or a name or the stamp is long";
+    }
     if (settings.own.size() > kGatewaySettingsMax) return "there are more than 16 settings";
     for (const OwnSetting& own : settings.own) {
       if (std::max({own.name.size(), own.value.size(), own.source.size(), own.digest.size()}) >

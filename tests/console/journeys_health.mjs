@@ -112,6 +112,12 @@ async function changes_settings_and_runs_checks({ desk, admin }, stand_in) {
   await confirm(person, "Save");
   assert.deepEqual(stand_in.cluster.health.changes, [{ name: "history-retention", values: ["7d"] },
     { name: "s3-webhook", values: ["thumbs=https://thumbs.example/?a=1,2"] }]);
+  await person.text("Download the certificate of the authority");
+  await person.click("Further names");
+  await dialog_of(person).locator("[name=names]").fill("a.example, b.example");
+  await confirm(person, "Further names");
+  assert.deepEqual(stand_in.cluster.health.changes.at(-1),
+    { action: "on", names: ["a.example", "b.example"] });
   await person.click("Test the health webhook");
   await person.text("has taken the call");
   await look_at(person, "settings");

@@ -61,6 +61,10 @@ export class Health {
         setting("s3-webhook", "address", "", "a target for the events of buckets"),
         setting("history-retention", "value", "1d", "old versions stay readable this long"),
         setting("repair-after", "value", "10m", "a node may be down this long")] }),
+      "GET tls": () => ({ source: "authority", names: [], fingerprint: `${"AB:".repeat(31)}CD`,
+        gateways: [{ gateway: "gateway of storage/1", source: "authority", ends_ms: 2e12,
+          names: ["10.0.1.7", "localhost"] }] }),
+      "POST tls": () => this.changes.push(body) && { remarks: [] },
       "PATCH settings": () => this.changes.push(...body.changes) && { remarks: [] },
     };
   }

@@ -2,7 +2,9 @@
 // conversation here; the compiler names its messages until then.
 #pragma once
 
+#include "actors/accounts/machine/factor_machine.h"
 #include "actors/accounts/machine/health_machine.h"
+#include "actors/accounts/machine/role_stamps.h"
 #include "actors/accounts/machine/settings_machine.h"
 #include "actors/lock/commands.h"
 #include "actors/lock/lock_commands.h"
@@ -32,6 +34,7 @@
 #include "messages/cluster/probes.h"
 #include "messages/cluster/servers.h"
 #include "messages/cluster/space.h"
+#include "messages/cluster/tls.h"
 #include "messages/cluster/traces.h"
 #include "messages/cluster/trends.h"
 #include "messages/cluster/troubled_files.h"
@@ -53,6 +56,7 @@
 #include "messages/doors/mounts.h"
 #include "messages/doors/packs.h"
 #include "messages/doors/past.h"
+#include "messages/doors/prolonged.h"
 #include "messages/doors/schedules.h"
 #include "messages/doors/shared.h"
 #include "messages/doors/shares.h"
@@ -77,6 +81,7 @@
 #include "messages/teams/groups.h"
 #include "messages/teams/oidc.h"
 #include "messages/teams/people.h"
+#include "messages/teams/second_factor.h"
 #include "messages/user_names.h"
 #include "messages/users.h"
 #include "messages/xattrs.h"
@@ -93,6 +98,7 @@ void for_each_type(Visitor& visit) {
   using namespace lock;
 #define DFS_TYPE(name, number) \
   if constexpr (is_sent(Type{number}) == sent) visit.template operator()<name>();
+#include "messages/cluster/sealing.h"
 #include "messages/type_list.inc"
 #undef DFS_TYPE
 }

@@ -126,7 +126,8 @@ def fits(schema, value, where):
 
 
 # Asked in tests of their own: what ends a session or a thing, and what never ends.
-ASKED_ELSEWHERE = {"post /api/v1/session", "put /api/v1/session", "delete /api/v1/session",
+ASKED_ELSEWHERE = {"post /api/v1/tls", "get /api/v1/tls/authority",
+                   "post /api/v1/session", "put /api/v1/session", "delete /api/v1/session",
                    "post /api/v1/users", "delete /api/v1/files/{path}", "get /api/v1/events",
                    "post /api/v1/nodes/{node}/remove", "delete /api/v1/locks/{lock}",
                    "get /api/v1/uploads/{path}", "post /api/v1/uploads/{path}",

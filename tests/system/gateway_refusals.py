@@ -25,6 +25,7 @@ FIELDS = {"user": "nobody", "password": "a wrong password",
 EMPTY = {"string": "", "integer": 0, "boolean": False, "array": [], "object": {}}
 # Requests that would work for an administrator.
 OF_ADMINISTRATORS = [
+    ("GET", "tls", None), ("POST", "tls", {"action": "on"}),
     ("POST", "invitations", {}), ("POST", "nodes/1/maintain", {"action": "begin"}),
     ("GET", "nodes/1/disks", None), ("POST", "nodes/1/disks", {"action": "drain", "path": "/"}),
     ("DELETE", "heads/1", None), ("GET", "pool-choices", None), ("PUT", "pools/new", {}),

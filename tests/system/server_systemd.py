@@ -92,6 +92,21 @@ def a_packaged_server_is_restored_under_systemd_with_two_commands(t):
 
 @test
 @mostly_waits
+def a_packaged_server_speaks_https_on_port_443_and_port_80_redirects(t):
+    shared = t.path("shared")
+    packages = packages_in(t, shared, ("client", "server")).values()
+    place, client = Farm(t, "a", "client").hosts
+    machine = installed(place, shared, packages)
+    client.connect(welcome_of(machine.run("dfsd", "setup", "--tls", "--console-listen",
+                                          "0.0.0.0:443", *SMALL)))
+    authority = client.file("ca", client.ctl("tls", "authority").out.encode())
+    reached = client.begin("curl", "-sfLo", "/dev/null", "--cacert", authority, "-w",
+                           "%{url_effective}", f"http://{place.address}/").finish().out
+    check_equal(reached, f"https://{place.address}/", "the console")
+
+
+@test
+@mostly_waits
 def a_packaged_server_comes_back_from_a_vault_under_systemd(t):
     shared = t.path("shared")
     packages = packages_in(t, shared, ("client", "server")).values()

@@ -68,7 +68,8 @@ def the_commands_of_the_readme_make_a_cluster_that_outlives_each_machine(t):
     client.wait_healthy(heads=3, nodes=3)
     check(client.status()["secure"] and client.status()["authentication"], "keys and users")
     client.ctl("cluster", "save-keys", f"{client.home}/zdfs.keys")
-    wait_until(lambda: not client.findings(wanted=0), "the doctor finds nothing")
+    wait_until(lambda: ["plain HTTP" in str(each) for each in client.findings(wanted=0)] == [True],
+               "the doctor finds only plain HTTP")
     audit = client.ctl("--json", "audit").json
     check_equal(sorted(event["fields"]["source"] for event in audit
                        if event["topic"] == "head-keys-given"), ["10.0.0.2", "10.0.0.3"],

@@ -53,6 +53,7 @@ Task<void> HeadsLink::keep_reporting() {
 
 Task<void> HeadsLink::follow(GatewayOrders orders) {
   Bus& bus = client_.bus();
+  if (heard) heard(orders);
   if (!orders.pass.bytes.empty()) self_.pass = orders.pass;
   const bool is_news = std::exchange(refusal_, orders.refusal) != orders.refusal;
   if (is_news && self_.serves_s3 && !refusal_.empty()) {
@@ -78,6 +79,10 @@ Task<Result<void>> HeadsLink::check_ready() {
   const Result<GatewayOrders> orders = DFS_AWAIT(report(self_, kReadyAnswerMax));
   if (!orders) co_return not_ready("it reaches no head that leads");
   if (!orders->standstill.empty()) co_return not_ready(orders->standstill);
+  if (orders->tls.is_on && orders->refusal.empty() && condition &&
+      condition().certificate_ends_ms == 0) {
+    co_return not_ready("it has no certificate yet");
+  }
   if (self_.serves_s3 && !orders->refusal.empty()) co_return not_ready(orders->refusal);
   co_return Result<void>();
 }

@@ -30,8 +30,9 @@ class HeadsLink {
   // The same, and this server lacks nothing. So another one may stop.
   Task<Result<void>> check_settled();
 
-  std::function<std::string()> unsettled;       // see GatewaySettings; empty: it is no server
-  std::function<GatewayCondition()> condition;  // for each report
+  std::function<std::string()> unsettled;           // see GatewaySettings; empty: it is no server
+  std::function<GatewayCondition()> condition;      // for each report
+  std::function<void(const GatewayOrders&)> heard;  // each answer, before its settings count
 
  private:
   Task<Result<GatewayOrders>> report(ReportGateway self, Duration deadline);

@@ -6,6 +6,7 @@ import { h } from "./dom.js";
 import { area_field, input_field, notice, with_hint } from "./forms.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
+import { tls_section } from "./tls.js";
 import { toast } from "./toast.js";
 import { still } from "./views.js";
 
@@ -18,7 +19,7 @@ export const cluster_settings_view = still(async (signal, again) => {
   const { settings, lists, named } = await get(address("settings"), signal);
   const all = settings.map((each) =>
     ({ ...each, is_list: lists.includes(each.name), is_named: named.includes(each.name) }));
-  return [h("p", { class: "faint" }, t("settings_text")),
+  return [h("p", { class: "faint" }, t("settings_text")), await tls_section(signal, again),
     ["webhooks", "retention", "others"].map((topic) =>
       section(topic, all.filter((setting) => topic_of(setting) === topic), again))];
 });

@@ -6,8 +6,9 @@ import { copy_block } from "./copy_field.js";
 import { h } from "./dom.js";
 import { empty } from "./empty.js";
 import { moment } from "./format.js";
+import { notice } from "./forms.js";
 import { icon } from "./icons.js";
-import { make_s3_key, make_token, s3_remark } from "./new_key.js";
+import { authority_link, make_s3_key, make_token, s3_remark } from "./new_key.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
 import { show_view, still } from "./views.js";
@@ -25,7 +26,8 @@ export function keys_page(main, { place, session: own, signal }) {
 const name_of_key = (key) => key.label.trim() || key.access_key || key.id;
 
 async function keys_view(session, signal, again) {
-  const { keys, s3 } = await get(address("keys", "", { user: session.other }), signal);
+  const { keys, s3, own_authority } =
+    await get(address("keys", "", { user: session.other }), signal);
   const end = (key) => ask_to_destroy({ title: `${t("end_key")}: ${name_of_key(key)}`,
     text: t("end_key_text"), name: name_of_key(key), button: t("end_key"),
     send: () => remove(address(`keys/${key.id}`)) }).then(again);
@@ -39,6 +41,7 @@ async function keys_view(session, signal, again) {
         icon("plus"), t("make_s3_key")),
       h("button", { onclick: () => make_token(session).then(again) }, t("make_token"))),
     s3_remark(s3),
+    own_authority && notice("", t("tls_trust_text"), " ", authority_link()),
     keys.length === 0 ? empty("key", t("no_keys"), t("no_keys_text"))
       : table(t("own_keys"), [
         [t("key_label"), (key) => h("div", { class: "wraps" }, h("b", {}, key.label || "–"),

@@ -5,6 +5,9 @@ export const team_messages = {
   access_key: ["Access key", "访问密钥"],
   add_to_file: ["Add to {file}", "添加到 {file}"],
   client_settings: ["Settings for your program", "程序的设置"],
+  tls_download: ["Download the certificate of the authority", "下载证书颁发机构的证书"],
+  tls_trust_text: ["This cluster signs its own certificates. Your programs must trust it.",
+    "此集群自行签发证书。您的程序必须信任它。"],
   end_key: ["End", "终止"],
   end_key_text: ["Programs that use it stop working. You cannot bring it back.",
     "使用它的程序将无法工作。此操作无法撤销。"],
@@ -97,8 +100,9 @@ export const team_messages = {
   create_bucket: ["Create bucket", "创建存储桶"],
   encryption: ["Encryption", "加密"],
   encryption_pool: ["The pool of this bucket encrypts all objects.", "此存储桶所在的存储池会加密所有对象。"],
-  encryption_text: ["The cluster encrypts what S3 clients store from now on. Older objects stay " +
-    "as they are.", "集群会加密 S3 客户端此后存入的内容。已有对象保持不变。"],
+  encryption_text: ["The cluster encrypts new uploads of S3, WebDAV and this console. " +
+    "Older objects stay as they are.",
+  "集群会加密此后通过 S3、WebDAV 和本控制台上传的内容。已有对象保持不变。"],
   keep_versions: ["Keep versions", "保留版本"],
   lock_compliance: ["Compliance", "合规模式"],
   lock_compliance_text: ["Nobody can undo this for a stored version: not you, and no " +

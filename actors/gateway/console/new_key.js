@@ -14,8 +14,12 @@ const day_ms = 86400000;
 export const s3_remark = ({ url, guessed }) => (!url ? notice("weak", t("s3_unknown"))
   : guessed && notice("weak", t("s3_guessed", { url })));
 
-const order_of = (kind, { other }, { label, read_only, days, below }) => ({ kind, label, below,
-  user: other, read_only: Boolean(read_only), lasts_ms: Number(days) * day_ms });
+export const authority_link = () =>
+  h("a", { href: address("tls/authority"), download: "zdfs-ca.crt" }, t("tls_download"));
+
+const order_of = (kind, { other }, { label, read_only, days, below }) => ({ kind, label,
+  below: below || undefined, user: other || undefined, read_only: Boolean(read_only),
+  lasts_ms: Number(days) * day_ms });
 
 // `bucket` is chosen at first. The choice has the first page of the buckets besides.
 export async function make_s3_key(session, bucket = "") {
@@ -34,7 +38,7 @@ export async function make_s3_key(session, bucket = "") {
     h("details", {}, h("summary", {}, t("key_policy")),
       with_hint(area_field("policy", t("policy")), t("key_policy_text")))],
   send: (fields) => post(address("keys"), { ...order_of("s3", session, fields),
-    policy: fields.policy.trim(), bucket: buckets[0]?.name ?? "" }) });
+    policy: fields.policy.trim() || undefined, bucket: buckets[0]?.name ?? "" }) });
   if (!made) return;
   await tell(t("key_made"), notice("weak", t("secret_once")),
     copy_block(made.access_key, t("access_key")), copy_block(made.secret, t("secret_key")),

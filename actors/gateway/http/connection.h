@@ -7,19 +7,24 @@
 #include <memory>
 #include <utility>
 
+#include "actors/gateway/http/occupancy.h"
+
 namespace dfs::gateway {
 
 class HttpConnection {
  public:
   // It counts among the open connections as long as `seat` lives.
-  HttpConnection(int socket, const sockaddr_storage& address, std::shared_ptr<const void> seat);
+  HttpConnection(int socket, const sockaddr_storage& address, std::shared_ptr<const void> seat,
+                 std::shared_ptr<Occupancy> port);
   ~HttpConnection();
   HttpConnection(const HttpConnection&) = delete;
   HttpConnection& operator=(const HttpConnection&) = delete;
 
   const sockaddr* address() const { return reinterpret_cast<const sockaddr*>(&address_); }
   socklen_t address_size() const;
+  const std::shared_ptr<Occupant>& occupant() const { return occupant_; }
 
+  int descriptor() const { return own_; }  // until lend()
   // Gives the descriptor to the server, which closes it.
   int lend();
   // Keeps the connection open beyond that, for the next lend().
@@ -39,6 +44,7 @@ class HttpConnection {
   int lent_ = -1;
   const sockaddr_storage address_;
   const std::shared_ptr<const void> seat_;
+  const std::shared_ptr<Occupant> occupant_;
   uint64_t request_bytes_ = 0;
 };
 

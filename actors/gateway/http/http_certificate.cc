@@ -49,6 +49,7 @@ Result<std::shared_ptr<const Certificate>> Certificate::parse(const CertificateT
   const gnutls_datum_t chain = datum_of(copy.chain);
   const gnutls_datum_t key = datum_of(copy.key);
   auto made = std::make_shared<Certificate>();
+  made->text_ = text;
   int status = gnutls_certificate_allocate_credentials(&made->credentials_);
   if (status >= 0) {
     status =

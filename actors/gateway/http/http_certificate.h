@@ -26,11 +26,13 @@ class Certificate {
   Certificate(const Certificate&) = delete;
   Certificate& operator=(const Certificate&) = delete;
 
+  const CertificateText& text() const { return text_; }
   int64_t ends_ms() const { return ends_ms_; }
   // Call it before the handshake of this session of GnuTLS. The certificate must outlive its use.
   void show_in(void* session) const;
 
  private:
+  CertificateText text_;
   gnutls_certificate_credentials_st* credentials_ = nullptr;
   int64_t ends_ms_ = 0;
 };

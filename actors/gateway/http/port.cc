@@ -108,6 +108,16 @@ void HttpPort::close() {
   ::close(std::exchange(socket_, -1));
 }
 
+bool HttpPort::is_exposed() const {
+  sockaddr_in6 address{};
+  socklen_t size = sizeof address;
+  if (::getsockname(socket_, reinterpret_cast<sockaddr*>(&address), &size) != 0) return false;
+  if (address.sin6_family == AF_INET6) return !IN6_IS_ADDR_LOOPBACK(&address.sin6_addr);
+  sockaddr_in of_ipv4{};
+  std::memcpy(&of_ipv4, &address, sizeof of_ipv4);
+  return ntohl(of_ipv4.sin_addr.s_addr) >> 24 != IN_LOOPBACKNET;
+}
+
 void HttpPort::watch() {
   watching_.watch(socket_, [this] { accept_waiting(); });
 }
@@ -133,6 +143,7 @@ void HttpPort::accept_waiting() {
     if (std::accumulate(open_->begin(), open_->end(), uint64_t{0}) >= connections_max_) {
       // Only in the first round is it sure that somebody waits.
       if (i == 0) note_wait("has all that the setting connections-max allows");
+      if (i == 0) occupancy_->make_room(bus_.now());
       return pause();
     }
     if (accept_one()) continue;
@@ -140,6 +151,7 @@ void HttpPort::accept_waiting() {
     const int error = errno;
     if (error == EAGAIN || error == ECONNABORTED || error == EINTR) return;
     note_wait(std::string("cannot accept them: ") + std::strerror(error));
+    occupancy_->make_room(bus_.now());
     return pause();
   }
 }
@@ -154,7 +166,8 @@ bool HttpPort::accept_one() {
   const auto actor =
       static_cast<size_t>(std::min_element(open_->begin(), open_->end()) - open_->begin());
   auto seat = std::make_shared<const Seat>(open_, actor, traffic_);
-  hand_over_(actor, std::make_shared<HttpConnection>(accepted, address, std::move(seat)));
+  hand_over_(actor,
+             std::make_shared<HttpConnection>(accepted, address, std::move(seat), occupancy_));
   return true;
 }
 

@@ -38,6 +38,7 @@ class HttpPort {
 
   uint16_t number() const { return number_; }
   const std::string& address() const { return address_; }  // HOST:PORT, with the real port
+  bool is_exposed() const;       // it listens on another address than loopback
   std::string overload() const;  // why new connections wait; empty: they do not
 
  private:
@@ -56,6 +57,7 @@ class HttpPort {
   const uint32_t connections_max_;
   const HandOver hand_over_;
   const std::shared_ptr<Counts> open_;  // connections, by actor
+  const std::shared_ptr<Occupancy> occupancy_ = std::make_shared<Occupancy>(connections_max_);
   int socket_ = -1;
   uint16_t number_ = 0;
   std::string address_;

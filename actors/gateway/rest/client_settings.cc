@@ -28,10 +28,8 @@ std::string list_as_word(const std::vector<std::string>& items) {
   return shell_word(list);
 }
 
-}  // namespace
-
-S3Address s3_address_for(const HttpRequest& request, const Listening& listening,
-                         const std::string& stated) {
+S3Address s3_url_for(const HttpRequest& request, const Listening& listening,
+                     const std::string& stated) {
   if (!stated.empty() && s3::bad_url(stated) == nullptr) {
     return {stated.substr(0, stated.find_last_not_of('/') + 1)};
   }
@@ -49,6 +47,27 @@ S3Address s3_address_for(const HttpRequest& request, const Listening& listening,
   const std::string url = (secure ? "https://" : "http://") + asked.host + ":" + own.port;
   if (same_host && s3::bad_url(url) == nullptr) return {url, !is_direct};
   return {listening.s3, same_host || !is_direct || own.host.starts_with("127.")};
+}
+
+// Of the two files, that of aws cannot name a path below ~, and that of rclone no authority.
+std::string trust_commands(const std::string& client, const std::string& authority) {
+  const std::string folder = client == "mc" ? "~/.mc/certs/CAs" : "~/.config/zdfs";
+  const std::string file = folder + "/zdfs-ca.crt";
+  std::string text = "mkdir -p " + folder + "\ncat > " + file + " <<'END'\n" + authority + "END\n";
+  if (client == "aws") text += "aws configure set ca_bundle " + file + " --profile zdfs\n";
+  if (client == "rclone") text += "export RCLONE_CA_CERT=" + file + "\n";
+  return text;
+}
+
+}  // namespace
+
+// A proxy shows its own certificate.
+S3Address s3_address_for(const HttpRequest& request, const Listening& listening,
+                         const std::string& stated) {
+  S3Address address = s3_url_for(request, listening, stated);
+  const bool has_proxy = request.headers.contains("x-forwarded-for") && !stated.empty();
+  if (!has_proxy && !address.url.starts_with("http:")) address.authority = listening.authority;
+  return address;
 }
 
 std::string shell_word(std::string_view text) {
@@ -80,25 +99,31 @@ std::vector<ClientSetting> settings_for_s3(const S3Credentials& key) {
   const std::string inside = key.place.empty() ? "" : key.place + "/";
   const std::string repository =
       "s3:" + key.url + "/" + encoded_path(inside.empty() ? "BUCKET/" : inside) + "restic";
-  return {{"aws", "~/.aws/config",
-           "[profile zdfs]\nregion = " + region + "\nendpoint_url = " + key.url +
-               "\naws_access_key_id = " + key.access_key +
-               "\naws_secret_access_key = " + key.secret + "\ns3 =\n  addressing_style = path\n",
-           "aws --profile zdfs --endpoint-url " + url + " s3 ls " + shell_word("s3://" + inside) +
-               "\n"},
-          {"rclone", "~/.config/rclone/rclone.conf",
-           "[zdfs]\ntype = s3\nprovider = Other\nendpoint = " + key.url + "\nregion = " + region +
-               "\nforce_path_style = true\naccess_key_id = " + key.access_key +
-               "\nsecret_access_key = " + key.secret + "\n" +
-               (key.is_narrow ? "no_check_bucket = true\n" : ""),
-           "rclone lsf " + shell_word("zdfs:" + inside) + "\n"},
-          {"mc", "", "",
-           "mc alias set zdfs " + url + " " + key.access_key + " " + key.secret +
-               " --api S3v4 --path on\nmc ls " + shell_word("zdfs/" + inside) + "\n"},
-          {"restic", "", "",
-           "export AWS_ACCESS_KEY_ID=" + key.access_key + "\nexport AWS_SECRET_ACCESS_KEY=" +
-               key.secret + "\nexport AWS_DEFAULT_REGION=" + region +
-               "\nexport RESTIC_REPOSITORY=" + shell_word(repository) + "\nrestic init\n"}};
+  const char* const cacert = key.authority.empty() ? "" : " --cacert ~/.config/zdfs/zdfs-ca.crt";
+  std::vector<ClientSetting> all = {
+      {"aws", "~/.aws/config",
+       "[profile zdfs]\nregion = " + region + "\nendpoint_url = " + key.url +
+           "\naws_access_key_id = " + key.access_key + "\naws_secret_access_key = " + key.secret +
+           "\ns3 =\n  addressing_style = path\n",
+       "aws --profile zdfs --endpoint-url " + url + " s3 ls " + shell_word("s3://" + inside) +
+           "\n"},
+      {"rclone", "~/.config/rclone/rclone.conf",
+       "[zdfs]\ntype = s3\nprovider = Other\nendpoint = " + key.url + "\nregion = " + region +
+           "\nforce_path_style = true\naccess_key_id = " + key.access_key +
+           "\nsecret_access_key = " + key.secret + "\n" +
+           (key.is_narrow ? "no_check_bucket = true\n" : ""),
+       "rclone lsf " + shell_word("zdfs:" + inside) + "\n"},
+      {"mc", "", "",
+       "mc alias set zdfs " + url + " " + key.access_key + " " + key.secret +
+           " --api S3v4 --path on\nmc ls " + shell_word("zdfs/" + inside) + "\n"},
+      {"restic", "", "",
+       "export AWS_ACCESS_KEY_ID=" + key.access_key + "\nexport AWS_SECRET_ACCESS_KEY=" +
+           key.secret + "\nexport AWS_DEFAULT_REGION=" + region + "\nexport RESTIC_REPOSITORY=" +
+           shell_word(repository) + "\nrestic" + cacert + " init\n"}};
+  for (ClientSetting& each : all) {
+    if (!key.authority.empty()) each.commands.insert(0, trust_commands(each.client, key.authority));
+  }
+  return all;
 }
 
 ClientSetting settings_for_mount(const ClusterCard& cluster, const std::string& token,

@@ -12,12 +12,14 @@ namespace dfs::gateway {
 // Where the two servers of a gateway listen: "http://0.0.0.0:9000".
 struct Listening {
   std::string console = {};
-  std::string s3 = {};  // empty: the gateway serves no S3
+  std::string s3 = {};         // empty: the gateway serves no S3
+  std::string authority = {};  // PEM, if the cluster has signed the certificate of both
 };
 
 struct S3Address {
-  std::string url = {};  // empty: it is not known
-  bool guessed = false;  // a proxy or NAT is in between, and nobody has set s3-url
+  std::string url = {};        // empty: it is not known
+  bool guessed = false;        // a proxy or NAT is in between, and nobody has set s3-url
+  std::string authority = {};  // PEM that clients must trust; it is not in the JSON
   DFS_FIELDS(url, guessed)
 };
 // As the sender of `request` reaches it. `stated` is the setting s3-url.
@@ -36,8 +38,9 @@ struct S3Credentials {
   std::string url;
   std::string access_key;
   std::string secret;
-  std::string place;       // for the examples: "BUCKET" or "BUCKET/DIRECTORY"; may be empty
-  bool is_narrow = false;  // it may lack CreateBucket, which rclone tries before an upload
+  std::string place;           // for the examples: "BUCKET" or "BUCKET/DIRECTORY"; may be empty
+  bool is_narrow = false;      // it may lack CreateBucket, which rclone tries before an upload
+  std::string authority = {};  // see S3Address
 };
 std::vector<ClientSetting> settings_for_s3(const S3Credentials& key);
 ClientSetting settings_for_mount(const ClusterCard& cluster, const std::string& token,

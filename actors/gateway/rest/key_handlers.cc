@@ -2,6 +2,7 @@
 #include "actors/client/access_keys.h"
 #include "actors/client/ask.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/strict_body.h"
 #include "actors/gateway/rest/team_views.h"
 #include "actors/gateway/s3/front.h"
 #include "actors/gateway/s3/policies/key_policy.h"
@@ -40,7 +41,8 @@ Answered make_s3_key(Call call, KeyOrder order) {
       in_bucket ? order.below.substr(root == "/" ? 1 : root.size() + 1) : order.bucket;
   if (!view.s3.url.empty()) {
     const bool is_narrow = in_bucket || !order.policy.empty();
-    view.clients = settings_for_s3({view.s3.url, view.access_key, view.secret, place, is_narrow});
+    view.clients = settings_for_s3(
+        {view.s3.url, view.access_key, view.secret, place, is_narrow, view.s3.authority});
   }
   co_return json_response(view, 201);
 }
@@ -67,7 +69,7 @@ S3Address s3_address_of(const Call& call) {
 }
 
 Answered list_own_keys(Call call) {
-  OwnKeysView view{{}, s3_address_of(call)};
+  OwnKeysView view{{}, s3_address_of(call), !call.listening->authority.empty()};
   ListSessions request{call.request->parameter("user")};
   const char* const why = request.user.empty() ? nullptr : bad_any_user(request.user);
   if (why != nullptr) co_return Error{Code::invalid, why};
@@ -88,7 +90,8 @@ Answered list_own_keys(Call call) {
 }
 
 Answered make_own_key(Call call) {
-  DFS_AWAIT_VALUE(KeyOrder order, body_as<KeyOrder>(call));
+  DFS_AWAIT_VALUE(KeyOrder order,
+                  strict_body_as<KeyOrder>(call, "below read_only lasts_ms policy user"));
   if (!order.below.empty()) {
     // The key opens what is there by this path, so no link may be on the way.
     DFS_CO_VALUE(const std::string below, path_of_text(order.below));

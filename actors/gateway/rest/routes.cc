@@ -4,10 +4,12 @@
 
 #include "actors/client/usage.h"
 #include "actors/gateway/rest/admin_views.h"
+#include "actors/gateway/rest/factor_handlers.h"
 #include "actors/gateway/rest/fsck_run.h"
 #include "actors/gateway/rest/health_views.h"
 #include "actors/gateway/rest/restore_views.h"
 #include "actors/gateway/rest/team_views.h"
+#include "actors/gateway/rest/tls_views.h"
 #include "messages/cluster/servers.h"
 #include "messages/cluster/space.h"
 #include "messages/cluster/troubled_files.h"
@@ -45,6 +47,26 @@ constexpr std::array kRoutes = {
           "log in with the answer of the provider", "", schema_of<FinishOidcLogIn>,
           schema_of<SessionView>}
         .with(Admission::anybody),
+
+    Route{"GET", "/api/v1/factor", DFS_NAMED(show_factor), "one's own second factor", "", nullptr,
+          schema_of<FactorView>},
+    Route{"POST", "/api/v1/factor/begin", DFS_NAMED(begin_factor),
+          "get a secret for a second factor", "", schema_of<FactorOrder>,
+          schema_of<FactorOfferView>}
+        .with(Admission::anybody),
+    Route{"POST", "/api/v1/factor/confirm", DFS_NAMED(confirm_factor),
+          "add that second factor, and log in", "", schema_of<FactorOrder>,
+          schema_of<NewFactorView>}
+        .with(Admission::anybody),
+    Route{"POST", "/api/v1/factor/remove", DFS_NAMED(remove_factor),
+          "remove one's own second factor", "", schema_of<FactorOrder>, schema_of<FactorView>}
+        .with(Admission::anybody),
+    Route{"DELETE", "/api/v1/factors/{user}", DFS_NAMED(reset_factor),
+          "remove the second factor of another user", "", nullptr, schema_of<FactorView>},
+    Route{"PUT", "/api/v1/factor-demand", DFS_NAMED(demand_factor),
+          "demand a second factor of administrators", "", nullptr, schema_of<FactorView>},
+    Route{"DELETE", "/api/v1/factor-demand", DFS_NAMED(waive_factor), "demand it no longer", "",
+          nullptr, schema_of<FactorView>},
 
     Route{"GET", "/api/v1/files{path}", DFS_NAMED(get_file), "the content of a file",
           "at download preview", nullptr, nullptr, kConditions, "206 304 412 416"},
@@ -287,6 +309,13 @@ constexpr std::array kRoutes = {
           "the settings of the cluster, without secrets", "", nullptr, schema_of<SettingsView>},
     Route{"PATCH", "/api/v1/settings", DFS_NAMED(store_settings), "store or unset settings", "",
           schema_of<SettingsOrder>, schema_of<SettingsTakenView>},
+    Route{"GET", "/api/v1/tls", DFS_NAMED(show_tls), "the certificate of each gateway", "", nullptr,
+          schema_of<TlsStatus>},
+    Route{"POST", "/api/v1/tls", DFS_NAMED(store_tls), "turn TLS on or off, or store a certificate",
+          "", schema_of<TlsOrder>, schema_of<SettingsTakenView>},
+    Route{"GET", "/api/v1/tls/authority", DFS_NAMED(download_tls_authority),
+          "the certificate of the cluster's authority, as PEM"}
+        .with(Admission::anybody),
     Route{"POST", "/api/v1/settings/test-log-ins", DFS_NAMED(test_log_ins),
           "try settings of LDAP and OpenID Connect, and store nothing", "",
           schema_of<LogInTrialOrder>, schema_of<LogInsTried>},

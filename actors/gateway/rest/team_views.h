@@ -50,7 +50,8 @@ struct OwnKeyView {
 struct OwnKeysView {
   std::vector<OwnKeyView> keys;
   S3Address s3;
-  DFS_FIELDS(keys, s3)
+  bool own_authority = false;  // the cluster has signed the certificate of this gateway
+  DFS_FIELDS(keys, s3, own_authority)
 };
 
 struct NewBucketOrder {

@@ -43,6 +43,7 @@ enum class Ailment : uint8_t {
   certificate_ends,
   certificate_ended,
   certificate_unloadable,
+  plain_http,
   token_ends,
   keys_unsaved,
   job_fails,

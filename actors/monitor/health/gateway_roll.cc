@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 
 #include "actors/monitor/health/own_reports.h"
 #include "messages/crypto/hashes.h"
@@ -55,7 +56,7 @@ GatewayOrders GatewayRoll::orders_for(const ReportGateway& report, const std::st
   const std::string name = heard.node != 0 ? "gateway of storage/" + std::to_string(heard.node)
                                            : "gateway " + report.name;
   const std::string pass =
-      hmac_sha256(head_.settings.archive.secret, "zdfs pass of a gateway 1 " + name);
+      hmac_sha256(head_.settings.archive.secret.present(), "zdfs pass of a gateway 1 " + name);
   GatewayOrders orders{"", standstill(), {}, report.settings.version};
   const Result<void> admitted = world_.check_key(report.key.bytes);
   if (admitted) {
@@ -66,13 +67,42 @@ GatewayOrders GatewayRoll::orders_for(const ReportGateway& report, const std::st
     orders.refusal = refusal_text(admitted.error(), heard.node, is_of_removed_server(heard));
     if (report.serves_s3) heard.refusal = orders.refusal;
   }
+  heard.condition = report.condition;
+  orders.tls = tls_for(heard, admitted.ok());
   if (admitted || same_secret(pass, report.pass.bytes)) {
     note(name, std::move(heard), report);
-  } else if (report.leaves) {
+    return orders;
+  }
+  if (report.condition.tls.is_exposed) {
+    exposed_strangers_.erase(source);
+    if (!report.leaves && exposed_strangers_.size() < kStrangersMax)
+      exposed_strangers_[source] = {};
+  }
+  if (report.leaves) {
     strangers_.erase(source);
   } else if (report.serves_s3 &&
              (strangers_.size() < kStrangersMax || strangers_.contains(source))) {
     strangers_[source] = {};
+  }
+  return orders;
+}
+
+tls::Applicant GatewayRoll::as_applicant(const Known& gateway) const {
+  const std::vector<NodeView>& nodes = head_.cluster.map().nodes;
+  const auto node = std::ranges::find(nodes, gateway.node, &NodeView::node);
+  return {gateway.condition.tls, gateway.source, node != nodes.end() ? node->endpoint : ""};
+}
+
+TlsOrders GatewayRoll::tls_for(const Known& gateway, bool is_admitted) {
+  const tls::StoredTls stored(world_.live.values());
+  const tls::Applicant applicant = as_applicant(gateway);
+  TlsOrders orders = stored.orders_for(is_admitted ? &applicant : nullptr, head_.replica.time_ms());
+  if (!is_admitted || !applicant.told.is_wanted || stored.is_decided()) return orders;
+  orders.is_on = true;
+  if (gateway.node == 0 || head_.replica.level() < kFencingLevel) {
+    orders.trouble = "--tls does not count yet; upgrade all heads, and run dfsctl tls on";
+  } else if (wants_tls) {
+    wants_tls();
   }
   return orders;
 }
@@ -88,7 +118,6 @@ void GatewayRoll::note(const std::string& name, Known heard, const ReportGateway
   }
   heard.has_left = report.leaves;
   heard.host = report.name.substr(0, report.name.rfind('/'));
-  heard.condition = report.condition;
   heard.settings = report.settings;
   heard.settings.daemon = name;
   world_.live.blind(heard.settings.own);
@@ -101,14 +130,17 @@ void GatewayRoll::tick(Duration step) {
     led_ = {};
     gateways_.clear();
     strangers_.clear();
+    exposed_strangers_.clear();
   }
   for (auto& [name, gateway] : gateways_) {
     gateway.silent += step;
     if (!gateway.refusal.empty()) gateway.refused += step;
   }
-  for (auto& [source, silent] : strangers_) silent += step;
   const Duration patience = head_.settings.patience();
-  std::erase_if(strangers_, [&](const auto& stranger) { return stranger.second > patience; });
+  for (auto* const some : {&strangers_, &exposed_strangers_}) {
+    for (auto& [source, silent] : *some) silent += step;
+    std::erase_if(*some, [&](const auto& stranger) { return stranger.second > patience; });
+  }
   std::erase_if(gateways_, [&](const auto& entry) {
     const Known& gateway = entry.second;
     if (gateway.has_left || is_of_removed_server(gateway)) return gateway.silent >= patience;
@@ -140,8 +172,45 @@ bool GatewayRoll::is_explained_by_node(const Known& gateway) const {
   return !head_.cluster.is_up(gateway.node) || (beat != nullptr && !beat->closed_door.empty());
 }
 
+SymptomList GatewayRoll::plain_http() const {
+  constexpr size_t kPlacesNamed = 3;
+  std::set<std::string> places;
+  for (const auto& [source, silent] : exposed_strangers_) places.insert(source);
+  for (const auto& [name, gateway] : gateways_) {
+    if (!gateway.has_left && gateway.condition.tls.is_exposed) places.insert(gateway.host);
+  }
+  if (places.empty()) return {};
+  std::string text = "gateways serve plain HTTP to the network on ";
+  size_t named = 0;
+  for (const std::string& place : places) {
+    if (++named <= kPlacesNamed) text += (named == 1 ? "" : ", ") + place;
+  }
+  if (named > kPlacesNamed) text += " and " + std::to_string(named - kPlacesNamed) + " more";
+  const bool is_on = tls::StoredTls(world_.live.values()).is_on();
+  text +=
+      is_on ? "; give them an s3-ticket, so that they get a certificate" : "; run: dfsctl tls on";
+  return {{Ailment::plain_http, text, ToldAs::warning}};
+}
+
+std::vector<TlsOfGateway> GatewayRoll::certificates() const {
+  const tls::StoredTls stored(world_.live.values());
+  std::vector<TlsOfGateway> all;
+  for (const auto& [name, gateway] : gateways_) {
+    if (gateway.has_left || gateway.silent >= head_.settings.patience()) continue;
+    const GatewayTls& told = gateway.condition.tls;
+    all.push_back({name, told.has_files ? tls_source::kFiles : tls_source::kNone,
+                   gateway.condition.certificate_ends_ms});
+    if (told.stamp.empty()) continue;
+    all.back().source = stored.source();
+    all.back().names = stored.names_for(as_applicant(gateway));
+  }
+  for (const auto& [source, silent] : exposed_strangers_)
+    all.push_back({"gateway at " + source, tls_source::kNone});
+  return all;
+}
+
 SymptomList GatewayRoll::add_to(ClusterStatus& status) const {
-  SymptomList found;
+  SymptomList found = plain_http();
   for (const auto& [name, gateway] : gateways_) {
     if (gateway.has_left) continue;
     GatewayStatus told{

@@ -8,6 +8,7 @@
 
 #include "actors/monitor/cluster/symptom.h"
 #include "actors/monitor/settings/live_settings.h"
+#include "actors/monitor/tls/stored_tls.h"
 #include "messages/cluster/health.h"
 
 namespace dfs {
@@ -32,6 +33,9 @@ class GatewayRoll {
   std::vector<DaemonSettings> settings() const;
   // False while this leader is so new that a running gateway may not have reported yet.
   bool is_complete() const;
+  std::vector<TlsOfGateway> certificates() const;
+
+  std::function<void()> wants_tls;  // a server has --tls, and the cluster has not decided
 
  private:
   struct Known {
@@ -49,6 +53,9 @@ class GatewayRoll {
 
   GatewayOrders orders_for(const ReportGateway& report, const std::string& source);
   void note(const std::string& name, Known heard, const ReportGateway& report);
+  tls::Applicant as_applicant(const Known& gateway) const;
+  TlsOrders tls_for(const Known& gateway, bool is_admitted);
+  SymptomList plain_http() const;
   SymptomList troubles_of(const Known& gateway) const;
   bool is_explained_by_node(const Known& gateway) const;
   std::string standstill() const;
@@ -56,8 +63,9 @@ class GatewayRoll {
 
   const Leadership& head_;
   const World world_;
-  std::map<std::string, Known> gateways_;      // by name
-  std::map<std::string, Duration> strangers_;  // by IP address: how long each is silent
+  std::map<std::string, Known> gateways_;              // by name
+  std::map<std::string, Duration> strangers_;          // by IP address: how long each is silent
+  std::map<std::string, Duration> exposed_strangers_;  // likewise; they serve plain HTTP
   Duration led_ = {};
 };
 

@@ -67,6 +67,7 @@ Result<SettingList> SettingRequests::list(const std::vector<DaemonSettings>& hea
   DFS_VALUE(all.version, lock::settings_version(rows));
   DFS_VALUE(const auto stored, lock::stored_settings(rows));
   for (const lock::StoredSetting& setting : stored) {
+    if (tls_setting::is_one(setting.name)) continue;
     auto view = std::ranges::find(all.settings, setting.name, &SettingView::name);
     // A later version has stored it.
     if (view == all.settings.end()) view = all.settings.insert(view, SettingView{setting.name});
@@ -85,11 +86,37 @@ void SettingRequests::on(const Envelope& envelope, const ChangeSettings& request
         envelope,
         {Code::unsupported, "some heads are too old for stored settings; upgrade all heads first"});
   }
+  std::vector<SettingChange> changes = request.changes;
+  Rows accounts(world_.rows);
+  const Result<void> bound = bind_role_users(accounts, changes);
+  if (!bound) return head_.service.refuse(envelope, bound.error());
+  const auto check = [changes, catalog = head_.settings.catalog](const SettingValues& stored) {
+    return catalog->check(stored, changes);
+  };
+  store(envelope, check, concerns_gateways(request));
+}
+
+void SettingRequests::store(const Envelope& envelope, Check check, bool is_for_gateways) {
+  if (!world_.live.exist()) return head_.service.refuse(envelope, no_catalog());
   if (std::exchange(changing_, true)) {
     return head_.service.refuse(envelope,
                                 {Code::busy, "another change of settings is under way", {}, 50});
   }
-  scope_.spawn(answer_change(origin_of(envelope), request, world_.asker()));
+  scope_.spawn(
+      answer_change(origin_of(envelope), std::move(check), world_.asker(), is_for_gateways));
+}
+
+void SettingRequests::store_unasked(Check check) {
+  if (world_.live.exist() && !std::exchange(changing_, true))
+    scope_.spawn(change_unasked(std::move(check)));
+}
+
+Task<void> SettingRequests::change_unasked(Check check) {
+  const Envelope nobody;
+  const std::string user;
+  (void)DFS_AWAIT(change(nobody, check, user));
+  changing_ = false;
+  world_.live.refresh();
 }
 
 // A name that no setting has is a pattern.
@@ -101,31 +128,28 @@ bool SettingRequests::concerns_gateways(const ChangeSettings& request) const {
   });
 }
 
-Task<void> SettingRequests::answer_change(Envelope origin, ChangeSettings request,
-                                          std::string user) {
-  const Result<Outcome> outcome = DFS_AWAIT(change(origin, request, user));
+Task<void> SettingRequests::answer_change(Envelope origin, Check check, std::string user,
+                                          bool is_for_gateways) {
+  const Result<Outcome> outcome = DFS_AWAIT(change(origin, check, user));
   changing_ = false;
   world_.live.refresh();
   // The client waits next for each gateway that this leader lists.
-  while (outcome && concerns_gateways(request) && head_.works() && !world_.knows_all_gateways()) {
+  while (outcome && is_for_gateways && head_.works() && !world_.knows_all_gateways()) {
     DFS_AWAIT(sleep(head_.bus, kLookForGateways));
   }
   head_.service.answer(origin, outcome);
 }
 
-Task<Result<Outcome>> SettingRequests::change(Envelope origin, ChangeSettings request,
-                                              std::string user) {
+Task<Result<Outcome>> SettingRequests::change(Envelope origin, Check check, std::string user) {
   world_.live.refresh();
-  Rows accounts(world_.rows);
-  DFS_CO_CHECK(bind_role_users(accounts, request.changes));
   lock::KeepSettings command{world_.live.version(),
                              (head_.bus.random() & kSettingsVersionMask) | 1};
   command.by = user;
   command.source = origin.header.source;
+  if (!origin.header.client.empty()) command.source.insert(0, origin.header.client + " via ");
   const auto checked = std::make_shared<Result<std::vector<CheckedSetting>>>(no_catalog());
-  const std::function<void()> work = [checked, request, catalog = head_.settings.catalog,
-                                      stored = world_.live.values()] {
-    *checked = catalog->check(stored, request.changes);
+  const std::function<void()> work = [checked, check, stored = world_.live.values()] {
+    *checked = check(stored);
   };
   DFS_AWAIT_OK(run(head_.bus, work));
   DFS_CO_VALUE(const std::vector<CheckedSetting> settings, *checked);

@@ -24,6 +24,14 @@ class SettingRequests {
   void on(const Envelope& envelope, const ListSettings& request);
   void on(const Envelope& envelope, const ChangeSettings& request);
   void on(const Envelope& envelope, const GetOwnSettings& request);
+
+  // Returns the settings that a change touches. It runs on the pool, and gets the stored ones.
+  using Check = std::function<Result<std::vector<CheckedSetting>>(const SettingValues&)>;
+  // Stores them, and answers the request that is being received with SettingsChanged.
+  void store(const Envelope& envelope, Check check, bool is_for_gateways = true);
+  // The same without a request. It does nothing while another change is under way.
+  void store_unasked(Check check);
+
   void stop() { scope_.clear(); }
 
  private:
@@ -31,8 +39,9 @@ class SettingRequests {
   void answer_lists();
   Result<SettingList> list(const std::vector<DaemonSettings>& heads) const;
   bool concerns_gateways(const ChangeSettings& request) const;
-  Task<void> answer_change(Envelope origin, ChangeSettings request, std::string user);
-  Task<Result<Outcome>> change(Envelope origin, ChangeSettings request, std::string user);
+  Task<void> answer_change(Envelope origin, Check check, std::string user, bool is_for_gateways);
+  Task<void> change_unasked(Check check);
+  Task<Result<Outcome>> change(Envelope origin, Check check, std::string user);
 
   const Leadership& head_;
   const World world_;

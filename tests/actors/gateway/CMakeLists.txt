@@ -3,6 +3,7 @@ dfs_test_suite(gateway
   client_settings_test.cc
   console_test.cc
   metrics_test.cc
+  tls/plain_gate_test.cc
   common/file_content_test.cc
   common/hot_objects_test.cc
   common/sessions_test.cc

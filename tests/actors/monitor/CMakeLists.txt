@@ -75,7 +75,9 @@ dfs_test_suite(monitor
   secrets/encrypted_pools_test.cc
   secrets/grants_test.cc
   secrets/key_rounds_test.cc
+  secrets/sealing_change_test.cc
   tallies/tallies_test.cc
+  tls/stored_tls_test.cc
   tree/fences_test.cc
   tree/given_test.cc
   tree/links_test.cc

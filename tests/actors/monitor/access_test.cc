@@ -51,18 +51,19 @@ const std::set<Type> kServed = {
     Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity,
     Type::JoinChanges};
 const std::set<Type> kServedForServers = {
-    GetMachineLog::kType,  Type::DescribeCluster, Type::GetServerDuty, Type::TakeHeadKeys,
-    Type::ExamineMachine,  Type::ExamineCluster,  Type::ExportKeys,    Type::ConfirmKeys,
-    Type::SetBucketQuota,  Type::PreviewExpiry,   Type::GetTreeSizes,  DescribeBuckets::kType,
-    Type::RemoveJoinToken, ChangeKeys::kType};
+    GetMachineLog::kType,  Type::DescribeCluster, Type::GetServerDuty,     Type::TakeHeadKeys,
+    Type::ExamineMachine,  Type::ExamineCluster,  Type::ExportKeys,        Type::ConfirmKeys,
+    Type::SetBucketQuota,  Type::PreviewExpiry,   Type::GetTreeSizes,      DescribeBuckets::kType,
+    Type::RemoveJoinToken, ChangeKeys::kType,     ChangeSealingKey::kType, ShareSealingKeys::kType};
 const std::set<Type> kServedForPacks = {
     Type::CommitPack,   Type::GetPacking, Type::StartPacking,
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,
     Type::AdoptLayouts, Type::ListFormer, Type::DescribeObjects};
 const std::set<Type> kServedForSettings = {
-    Type::ListSettings, Type::ChangeSettings, Type::GetOwnSettings,    Type::ReportGateway,
-    Type::GetHeadAlarm, Type::NoteOutage,     Type::TestHealthWebhook, Type::TryLogIns,
-    Type::GetTrends,    Type::ShareTrends,    MuteFinding::kType};
+    Type::ListSettings, Type::ChangeSettings,  Type::GetOwnSettings,    Type::ReportGateway,
+    Type::GetHeadAlarm, Type::NoteOutage,      Type::TestHealthWebhook, Type::TryLogIns,
+    Type::GetTrends,    Type::ShareTrends,     MuteFinding::kType,      ChangeTls::kType,
+    GetTls::kType,      GetTlsAuthority::kType};
 const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
                                             Type::ListSnapshotSchedules,
                                             CheckMoment::kType,
@@ -185,7 +186,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 168);
+    CHECK(understood.size() == 173);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
