@@ -245,11 +245,14 @@ Result<void> Router::forward_to_service(Providers& providers, const Envelope& en
     if (chosen == providers.end()) chosen = providers.begin();
     const Link link = chosen->link;
     const auto passed = passed_.find(link);
-    if (passed != passed_.end() && passed->second.size() >= settings_.passed_max) {
+    const std::optional<FairShares::Seat> seat =
+        passed_shares_.join_queue(passed == passed_.end() ? 0 : passed->second.size(),
+                                  settings_.passed_max, [&] { return link + " " + envelope.link; });
+    if (!seat) {
       return {Code::busy, "`" + envelope.header.to + "` has too many requests to answer"};
     }
     Result<void> sent = bus_.send(link, envelope);
-    if (sent) note(link, envelope);
+    if (sent) note(link, envelope, *seat);
     // A full queue is no reason to ask another, who would only point back here.
     if (sent || sent.code() != Code::unavailable) return sent;
     providers.erase(chosen);
@@ -258,15 +261,16 @@ Result<void> Router::forward_to_service(Providers& providers, const Envelope& en
   return {Code::unavailable, "nobody serves `" + envelope.header.to + "` at the moment; try again"};
 }
 
-void Router::note(const Link& provider, const Envelope& request) {
+void Router::note(const Link& provider, const Envelope& request, FairShares::Seat seat) {
   const Header& header = request.header;
   // A refusal is answered by nobody.
   if (header.request == 0 || header.type == Type::Error) return;
   auto& passed = passed_[provider];
   const Duration patience =
       header.deadline_ms != 0 ? std::chrono::milliseconds(header.deadline_ms) : kPatience;
-  passed.insert_or_assign(header.request, Passed{header.to, Envelope{header, {}, {}, request.link},
-                                                 bus_.now() + std::min(patience, kPatience)});
+  passed.insert_or_assign(header.request,
+                          Passed{header.to, Envelope{header, {}, {}, request.link},
+                                 bus_.now() + std::min(patience, kPatience), std::move(seat)});
 }
 
 Link Router::note_answer(const Envelope& envelope) {

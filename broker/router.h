@@ -33,6 +33,7 @@
 
 #include "broker/actor.h"
 #include "messages/cluster.h"
+#include "messages/fair_share.h"
 #include "messages/lru_list.h"
 
 namespace dfs {
@@ -77,6 +78,7 @@ class Router : public Actor {
     std::string service;
     Envelope request;  // as much of it as an answer takes
     Instant until;     // then its sender has given up
+    FairShares::Seat seat;
   };
   struct Place {
     Link link;
@@ -89,7 +91,7 @@ class Router : public Actor {
   void answer(const Envelope& envelope);
   void forward(Envelope envelope);
   Result<void> forward_to_service(Providers& providers, const Envelope& envelope);
-  void note(const Link& provider, const Envelope& request);
+  void note(const Link& provider, const Envelope& request, FairShares::Seat seat);
   // Where the answer to a request that was noted belongs; empty when it is none.
   Link note_answer(const Envelope& envelope);
   void follow_leader(Providers& providers, const Envelope& refusal);
@@ -111,6 +113,7 @@ class Router : public Actor {
   std::unordered_map<Link, size_t> learned_;  // how many places have this link
   std::map<std::string, Providers> services_;
   std::unordered_map<Link, std::unordered_map<uint64_t, Passed>> passed_;  // by provider, request
+  FairShares passed_shares_;  // by provider and connection
 };
 
 }  // namespace dfs

@@ -49,14 +49,8 @@ Task<Result<TemporaryKey>> RoleDesk::issue(std::string source, AssumeWebRole req
         "there is no such role; an administrator adds it to the setting sts-role");
   }
   const WebRole role = found->second;
-  const auto subject = std::make_shared<std::string>();
-  const std::function<Result<void>()> question = [subject, judge = role.judge,
-                                                  token = request.token,
-                                                  now_ms = replica_.time_ms()]() -> Result<void> {
-    DFS_VALUE(*subject, judge->subject_of(token, now_ms));
-    return {};
-  };
-  DFS_AWAIT_OK(issuers_.ask(question));
+  const WebTokens::Shown shown{request.role, role.judge, request.token, replica_.time_ms()};
+  DFS_AWAIT_VALUE(const std::string subject, tokens_.subject_of(shown));
   DFS_CO_VALUE(const int64_t lasts_ms, lifetime_of(request, role));
   Rows rows(table_);
   DFS_CO_VALUE(TemporaryTerms terms, terms_of_role(rows, request.role, role));
@@ -64,9 +58,9 @@ Task<Result<TemporaryKey>> RoleDesk::issue(std::string source, AssumeWebRole req
   terms.until_ms = terms.issued_ms + lasts_ms;
   terms.policy = request.policy;
   DFS_CO_VALUE(const SessionRow session, session_of_role(rows, settings_.outside.roles, terms));
-  audit_.note("login", session.user, source, "the role " + request.role + " for " + *subject);
+  audit_.note("login", session.user, source, "the role " + request.role + " for " + subject);
   TemporaryKey key = make_temporary_key(settings_, std::move(terms));
-  key.subject = *subject;
+  key.subject = subject;
   key.issuer = role.issuer;
   co_return key;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/accounts/access_key_desk.h"
+#include "actors/accounts/outside/web_tokens.h"
 
 namespace dfs::lock {
 
@@ -20,7 +21,7 @@ class RoleDesk : private AccountPart {
 
   Audit& audit_;
   AccessKeyDesk& access_keys_;
-  OutsideServer issuers_{bus_};
+  WebTokens tokens_{bus_};
 };
 
 }  // namespace dfs::lock

@@ -165,6 +165,9 @@ struct TransferOptions {
   GivenAttributes given = {};  // put, append and truncate: what the file gets besides its content
   Ino expected_ino = 0;        // put: see CommitFile
   bool edits = false;          // put: see CommitFile
+  // put and append: whether the server key (seal.h) must encrypt the bytes, also in a plain pool.
+  // It is asked again for the path that a symbolic link leads to.
+  std::function<Task<Result<bool>>(std::string path)> needs_server_key = {};
 };
 
 // What a put or get did and what the system promises about it.

@@ -130,6 +130,7 @@ Answered Front::serve(Match match, std::shared_ptr<HttpRequest> request) {
   if (!session && admission != Admission::anybody) co_return session.error();
   Call call = call_for(request);
   if (session) call.session = *session;
+  DFS_CO_CHECK(request->take_share(call.session->party_of(*request)));
   call.path = std::move(match.path);
   call.name = std::move(match.name);
   HttpResponse response = response_of(DFS_AWAIT(match.route->answer.flow(call)));

@@ -1,5 +1,7 @@
 #include "actors/lock/lock_table.h"
 
+#include "messages/fair_share.h"
+
 #include <algorithm>
 #include <iterator>
 
@@ -168,7 +170,13 @@ Result<void> LockTable::check_queue(const LockRow& row) const {
 Result<void> LockTable::check_room_now(const TakeLock& request) const {
   const LockRow row = row_of(request);
   DFS_CHECK(check_room(row));
-  const Result<void> queue = check_queue(row);
+  Result<void> queue = check_queue(row);
+  // The locks that a user holds count against their share too.
+  const auto own = row.user.empty() ? of_users_.end() : of_users_.find(row.user);
+  if (queue && own != of_users_.end() &&
+      !has_fair_share(std::min(own->second, expiries_.size()), expiries_.size(), limits_.waiting)) {
+    queue = refusal(Code::busy, row, "user " + row.user + " waits for too many locks; try again");
+  }
   return queue || request.wait_ms == 0 || would_grant(request) ? Result<void>() : queue;
 }
 
@@ -303,6 +311,18 @@ std::vector<std::string> LockTable::owners() const {
 size_t LockTable::locks_of(const std::string& owner) const {
   const auto own = owners_.find(owner);
   return own == owners_.end() ? 0 : own->second.locks.size();
+}
+
+std::vector<LockId> LockTable::rename_user(const std::string& former, const std::string& name) {
+  std::vector<LockId> changed;
+  if (of_users_.erase(former) == 0) return changed;
+  for (auto& [id, lock] : locks_) {
+    if (lock.row.user != former) continue;
+    lock.row.user = name;
+    changed.push_back(id);
+  }
+  of_users_[name] += changed.size();
+  return changed;
 }
 
 const std::string* LockTable::user_of(const std::string& owner) const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/archive/marks.h"
+#include "messages/doors/prolonged.h"
 
 namespace dfs {
 
@@ -17,7 +18,7 @@ bool changes_users_or_locks(Type type) {
                                Type::OpenAccessKey, Type::GetHeadsTime,   Type::NoteCertificate,
                                Type::GetFormerUids, Type::OpenBucket,     Type::IssueTemporaryKey,
                                Type::ListGroups,    Type::BeginOidcLogIn, Type::FinishOidcLogIn,
-                               Type::ExportPeople,  Type::AssumeWebRole};
+                               Type::ExportPeople,  Type::AssumeWebRole,  ProlongTicket::kType};
   return std::ranges::count(kLooking, type) == 0;
 }
 

@@ -40,4 +40,4 @@ dfs_library(dfs_replica
   log/log_record.cc
   log/log_recovery.cc
   log/log_store.cc)
-target_link_libraries(dfs_replica PUBLIC dfs_bus dfs_disk dfs_raft)
+target_link_libraries(dfs_replica PUBLIC dfs_bus dfs_disk dfs_raft dfs_ticket)

@@ -7,7 +7,7 @@ namespace dfs {
 void FollowerReads::read_anywhere(Go go) {
   if (seat_.refusal().code() != Code::not_leader) return leader_reads_.read(std::move(go));
   if (health_.damaged()) return go(seat_.not_leader());
-  if (asked_.size() + next_.size() >= tools_.settings.proposals_max) {
+  if (waiting() >= tools_.settings.proposals_max) {
     return go(LeaderReads::many_reads());
   }
   next_.push_back(std::move(go));

@@ -32,6 +32,7 @@ class FollowerReads {
   // Call it after each applied entry, so that the table does not pass the index unnoticed.
   void answer_reads();
   void refuse_all(const Error& error);
+  size_t waiting() const { return asked_.size() + next_.size(); }
 
  private:
   void ask_read_index();

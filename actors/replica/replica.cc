@@ -158,7 +158,12 @@ bool Replica::doubts_time() const {
 }
 
 size_t Replica::waiting() const {
-  return state_->proposals.waiting() + state_->leader_reads.waiting();
+  return state_->proposals.waiting() + state_->leader_reads.waiting() +
+         state_->follower_reads.waiting();
+}
+
+size_t Replica::waiting_max() const {
+  return state_->tools.settings.proposals_max;
 }
 
 const ChangeMembers& Replica::members() const {

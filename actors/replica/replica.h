@@ -183,6 +183,7 @@ class Replica {
   // right, as a rule, so what is given up because it is old waits meanwhile.
   bool doubts_time() const;
   size_t waiting() const;                // proposals and reads
+  size_t waiting_max() const;            // of each kind
   const ChangeMembers& members() const;  // as of applied()
   // Chained over all that was ever applied: equal on all members at the same applied().
   uint64_t state_hash() const;

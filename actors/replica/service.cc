@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "messages/cluster/local_reads.h"
+#include "messages/ticket.h"
 
 namespace dfs {
 
@@ -24,8 +25,26 @@ bool Service::reads_locally(const Envelope& request) const {
          founded();
 }
 
+// The actor has judged the ticket. The cluster's own requests have none, and may take all places.
+Result<FairShares::Seat> Service::seat_for(const Envelope& request) {
+  const std::string& shown = request.header.ticket;
+  if (shown.empty()) return FairShares::Seat();
+  const auto find_user = [&shown] {
+    const Result<Ticket> ticket = unverified_ticket(shown);
+    return ticket ? ticket->user : std::string();
+  };
+  const std::optional<FairShares::Seat> seat = service_shares_.join_queue(
+      service_replica_.waiting(), service_replica_.waiting_max(), find_user);
+  if (seat) return *seat;
+  return Error{Code::busy, "many requests are waiting already; ask again shortly", {}, kAskAgainMs};
+}
+
 // Other reads may use the leader's memory, so they never wait on a follower.
 void Service::when_readable(const Envelope& request, std::function<void(Result<void>)> go) {
+  const Result<FairShares::Seat> seat = seat_for(request);
+  if (!seat) return go(seat.error());
+  if (*seat)
+    go = [held = *seat, inner = std::move(go)](Result<void> may) { inner(std::move(may)); };
   if (reads_locally(request)) return service_replica_.read_anywhere(std::move(go));
   serving() ? service_replica_.read(std::move(go)) : go(not_serving());
 }
@@ -78,6 +97,8 @@ void Service::change_with(const Envelope& envelope, Type type, std::string body)
 }
 
 void Service::propose_for(const Envelope& envelope, Type type, std::string body, Proposed done) {
+  const Result<FairShares::Seat> seat = seat_for(envelope);
+  if (!seat) return done(origin_of(envelope), seat.error());
   const Header& header = envelope.header;
   Command command;
   command.type = type;
@@ -87,7 +108,7 @@ void Service::propose_for(const Envelope& envelope, Type type, std::string body,
   command.trace = header.trace;
   stamp(command);
   service_replica_.propose(std::move(command),
-                           [origin = origin_of(envelope), done = std::move(done)](
+                           [origin = origin_of(envelope), done = std::move(done), held = *seat](
                                const Result<Outcome>& outcome) { done(origin, outcome); });
 }
 

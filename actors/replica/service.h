@@ -9,6 +9,7 @@
 #include "actors/replica/rows.h"
 #include "broker/bus.h"
 #include "messages/dispatch.h"
+#include "messages/fair_share.h"
 
 namespace dfs {
 
@@ -101,6 +102,8 @@ class Service {
   uint64_t reigns = 0;   // grows with each beginning and each end of leading
 
  private:
+  // A place among the changes and reads that wait. `busy` if the asker has their share of them.
+  Result<FairShares::Seat> seat_for(const Envelope& request);
   void when_readable(const Envelope& request, std::function<void(Result<void>)> go);
   Result<Freshness> freshness_now() const;
   template <Request R, Message T>
@@ -119,6 +122,7 @@ class Service {
   Bus& service_bus_;
   Replica& service_replica_;
   Table& service_table_;
+  FairShares service_shares_;  // by user
 };
 
 }  // namespace dfs

@@ -37,7 +37,9 @@ inline constexpr const char* kTagsMetadata = "tags";
 inline constexpr const char* kGrantsMetadata = "grants";
 inline constexpr const char* kLabeledMetadata = "labeled";     // the content that got these two
 inline constexpr const char* kKeyCheckMetadata = "key-check";  // of an upload, in hex
-inline constexpr const char* kPoolMetadata = "pool";           // of an upload with a storage class
+// Of an encrypted upload or an empty encrypted object. They have no bytes that would tell.
+inline constexpr const char* kEncryptedMetadata = "encrypted";
+inline constexpr const char* kPoolMetadata = "pool";  // of an upload with a storage class
 inline constexpr const char* kStandardClass = "STANDARD";
 
 // These say what is wrong, or return nullptr.
@@ -81,8 +83,9 @@ struct BucketView {
   std::string class_pool = {};     // of the storage class in the question, if a pool has that name
   bool binds_principals = false;   // the heads bind the names in a policy to ids
   bool has_server_key = false;     // PlanFile::encrypts works in each pool
+  bool encrypts_by_default = false;
   DFS_MESSAGE(BucketView, uid, settings, encrypted, documents, publicity, class_pool,
-              binds_principals, has_server_key)
+              binds_principals, has_server_key, encrypts_by_default)
 };
 // Describes a bucket. With `key`, it checks that the asker may write that key.
 struct GetBucket {
@@ -212,10 +215,12 @@ struct PutKey {
   // Of its storage class; empty: STANDARD. A source of another class is a `conflict` ("pool").
   std::string pool = {};
   bool by_form = false;  // its event is ObjectCreated:Post
+  // The bucket had no default encryption when the request began, so a later one does not bind it.
+  bool predates_default = false;
   using Reply = KeyChanged;
   const char* invalid() const;
   DFS_MESSAGE(PutKey, name, etag, metadata, lock, conditions, encrypted, upload, part, stored,
-              copied, joined, key_check, pool, by_form)
+              copied, joined, key_check, pool, by_form, predates_default)
 };
 
 // Removes a key, and the directories that puts have made for it. With versioning it adds a delete

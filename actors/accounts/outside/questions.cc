@@ -15,15 +15,15 @@ Error too_many_log_ins() {
 }  // namespace
 
 // Flows end early only with the actor, so the counts need no guard.
-Task<Result<void>> OutsideServer::ask(std::function<Result<void>()> question) {
+Task<Result<void>> OutsideServer::ask(std::function<Result<void>()> question, std::string party) {
   if (running_ >= OutsideLogIns::kQuestionsMax) {
-    if (waiting_ >= kWaitingMax) co_return too_many_log_ins();
+    const uint64_t own = party.empty() ? 0 : waiting_.of(party);
+    if (!has_fair_share(own, waiting_.all(), kWaitingMax)) co_return too_many_log_ins();
     const uint64_t absences = absences_;
-    ++waiting_;
+    const FairShares::Seat seat = waiting_.count(party);
     while (running_ >= OutsideLogIns::kQuestionsMax && absences == absences_) {
       DFS_AWAIT(turn_over_.wait());
     }
-    --waiting_;
     if (absences != absences_) co_return absence_;
   }
   const auto answer = std::make_shared<Result<void>>();

@@ -7,6 +7,7 @@
 
 #include "actors/accounts/outside/outside.h"
 #include "broker/task.h"
+#include "messages/fair_share.h"
 #include "messages/remembered.h"
 
 namespace dfs::lock {
@@ -21,12 +22,13 @@ class OutsideServer {
   OutsideServer& operator=(const OutsideServer&) = delete;
 
   // When a question finds the server away, all waiting questions get that error at once.
-  Task<Result<void>> ask(std::function<Result<void>()> question);
+  // A `party` gets only its share of the places to wait. The heads themselves name none.
+  Task<Result<void>> ask(std::function<Result<void>()> question, std::string party = {});
 
  private:
   Bus& bus_;
   size_t running_ = 0;
-  size_t waiting_ = 0;
+  FairShares waiting_;
   uint64_t absences_ = 0;
   Error absence_;                // the latest
   std::optional<Instant> told_;  // in the log

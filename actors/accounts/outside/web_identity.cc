@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <mutex>
 #include <sstream>
 
 #include "actors/accounts/outside/id_token.h"
@@ -17,35 +16,23 @@ namespace dfs::lock {
 
 namespace {
 
-using IssuerClock = std::chrono::steady_clock;
 using RuleWords = std::map<std::string, std::string>;
 
 constexpr std::string_view kClaimWord = "claim.";
-constexpr std::chrono::minutes kIssuerKeysKept(5);
-// Strangers can send tokens, so the issuer is not asked for each one that fails.
-constexpr std::chrono::seconds kIssuerAskedEach(5);
 constexpr std::chrono::milliseconds kIssuerWaitMax(4000);  // for each of its two answers
 
 bool has_keys(const json_t* set) {
   return json_array_size(json_object_get(set, "keys")) > 0;
 }
 
-// The public keys of an issuer, as text: threads cannot share the values of jansson.
+// Where the public keys of an issuer come from.
 class IssuerKeys {
  public:
   IssuerKeys(std::string issuer, const WebRoleSettings& settings)
       : issuer_(std::move(issuer)), fixed_(settings.keys), authorities_(settings.authorities) {}
 
-  // It asks the issuer, unless it knows an answer that is younger than `age_max`.
-  Result<std::string> get(IssuerClock::duration age_max) {
-    if (!fixed_.empty()) return fixed_;
-    const std::lock_guard guard(mutex_);
-    if (!known_) age_max = kIssuerAskedEach;
-    if (asked_ && IssuerClock::now() - *asked_ < age_max) return known_;
-    known_ = ask();
-    asked_ = IssuerClock::now();
-    return known_;
-  }
+  std::string source() const { return fixed_.empty() ? issuer_ + " " + authorities_ : ""; }
+  Result<std::string> get() const { return fixed_.empty() ? ask() : Result<std::string>(fixed_); }
 
  private:
   Error away(const std::string& why) const {
@@ -74,9 +61,6 @@ class IssuerKeys {
   const std::string issuer_;
   const std::string fixed_;
   const std::string authorities_;
-  std::mutex mutex_;
-  Result<std::string> known_ = std::string();
-  std::optional<IssuerClock::time_point> asked_;
 };
 
 // Of a list, one element must fit.
@@ -95,12 +79,14 @@ class RuleJudge : public WebTokenJudge {
   RuleJudge(IdTokenTerms terms, RuleWords patterns, const WebRoleSettings& settings)
       : terms_(std::move(terms)), patterns_(std::move(patterns)), keys_(terms_.issuer, settings) {}
 
-  Result<std::string> subject_of(const std::string& token, int64_t now_ms) override {
-    Result<Json> claims = verify(token, now_ms, kIssuerKeysKept);
-    // The issuer may have a new key.
-    if (!claims && claims.error().has_reason(reason::kAnswer)) {
-      claims = verify(token, now_ms, kIssuerAskedEach);
-    }
+  std::string source_of_keys() const override { return keys_.source(); }
+  Result<std::string> fetch_keys() const override { return keys_.get(); }
+
+  Result<std::string> subject_of(const std::string& token, const std::string& keys,
+                                 int64_t now_ms) const override {
+    IdTokenTerms terms = terms_;
+    terms.now_ms = now_ms;
+    const Result<Json> claims = verified_claims(token, json_object_in(keys).get(), terms);
     if (!claims) return claims.error();
     const std::string subject = json_text(claims->get(), "sub");
     for (const auto& [path, pattern] : patterns_) {
@@ -113,16 +99,9 @@ class RuleJudge : public WebTokenJudge {
   }
 
  private:
-  Result<Json> verify(const std::string& token, int64_t now_ms, IssuerClock::duration age_max) {
-    DFS_VALUE(const std::string keys, keys_.get(age_max));
-    IdTokenTerms terms = terms_;
-    terms.now_ms = now_ms;
-    return verified_claims(token, json_object_in(keys).get(), terms);
-  }
-
   const IdTokenTerms terms_;
   const RuleWords patterns_;  // by the path of a claim
-  IssuerKeys keys_;
+  const IssuerKeys keys_;
 };
 
 Error bad_rule(std::string why) {

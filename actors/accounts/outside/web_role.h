@@ -10,12 +10,18 @@
 
 namespace dfs::lock {
 
+// Several threads may call it. Keys are a JWK set as text: threads cannot share values of jansson.
 class WebTokenJudge {
  public:
   virtual ~WebTokenJudge() = default;
-  // The subject of a token that the role is for. It blocks, and several threads may call it.
-  // Errors: `denied` with the reason "answer", "expired", "identity" or "provider-away".
-  virtual Result<std::string> subject_of(const std::string& token, int64_t now_ms) = 0;
+  // Roles with the same source have the same keys. Empty: the role has its own, and asks nobody.
+  virtual std::string source_of_keys() const = 0;
+  // It blocks while it asks the issuer. Errors: `denied` with the reason "provider-away".
+  virtual Result<std::string> fetch_keys() const = 0;
+  // The subject of a token that the role is for.
+  // Errors: `denied` with the reason "answer", "expired" or "identity".
+  virtual Result<std::string> subject_of(const std::string& token, const std::string& keys,
+                                         int64_t now_ms) const = 0;
 };
 
 struct WebRole {

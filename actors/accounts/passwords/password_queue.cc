@@ -18,12 +18,12 @@ struct Counted {
 }  // namespace
 
 template <class T>
-Task<Result<T>> PasswordQueue::in_turn(std::function<Result<T>()> work) {
+Task<Result<T>> PasswordQueue::in_turn(std::string party, std::function<Result<T>()> work) {
   if (running_ >= running_max_) {
-    if (waiting_ >= waiting_max_) {
+    const FairShares::Seat seat = waiting_.take(party, waiting_max_);
+    if (!seat) {
       co_return Error{Code::busy, "many log in at this moment; ask again", {}, 500};
     }
-    const Counted waiting(waiting_);
     while (running_ >= running_max_) DFS_AWAIT(turn_over_.wait());
   }
   const auto outcome = std::make_shared<Result<T>>(Code::unavailable, "it was not done");
@@ -38,14 +38,15 @@ Task<Result<T>> PasswordQueue::in_turn(std::function<Result<T>()> work) {
 }
 
 Task<Result<PasswordHash>> PasswordQueue::hash(std::string password, std::string salt,
-                                               PasswordCost cost) {
-  return in_turn<PasswordHash>([password = std::move(password), salt = std::move(salt), cost] {
-    return hash_password(normal_password(password), salt, cost);
-  });
+                                               PasswordCost cost, std::string party) {
+  return in_turn<PasswordHash>(std::move(party),
+                               [password = std::move(password), salt = std::move(salt), cost] {
+                                 return hash_password(normal_password(password), salt, cost);
+                               });
 }
 
-Task<Result<bool>> PasswordQueue::fits(std::string password, PasswordHash hash) {
-  return in_turn<bool>([password = std::move(password), hash = std::move(hash)] {
+Task<Result<bool>> PasswordQueue::fits(std::string password, PasswordHash hash, std::string party) {
+  return in_turn<bool>(std::move(party), [password = std::move(password), hash = std::move(hash)] {
     Result<bool> right = false;
     for (const std::string& form : password_forms(password)) {
       right = dfs::fits(form, hash);

@@ -9,6 +9,7 @@
 #include "broker/bus.h"
 #include "broker/task.h"
 #include "messages/crypto/password.h"
+#include "messages/fair_share.h"
 
 namespace dfs::lock {
 
@@ -22,18 +23,20 @@ class PasswordQueue {
   PasswordQueue(const PasswordQueue&) = delete;
   PasswordQueue& operator=(const PasswordQueue&) = delete;
 
-  Task<Result<PasswordHash>> hash(std::string password, std::string salt, PasswordCost cost);
-  Task<Result<bool>> fits(std::string password, PasswordHash hash);
+  // A `party` gets only its share of the places to wait.
+  Task<Result<PasswordHash>> hash(std::string password, std::string salt, PasswordCost cost,
+                                  std::string party = {});
+  Task<Result<bool>> fits(std::string password, PasswordHash hash, std::string party = {});
 
  private:
   template <class T>
-  Task<Result<T>> in_turn(std::function<Result<T>()> work);
+  Task<Result<T>> in_turn(std::string party, std::function<Result<T>()> work);
 
   Bus& bus_;
   const size_t running_max_;
   const size_t waiting_max_;
   size_t running_ = 0;
-  size_t waiting_ = 0;
+  FairShares waiting_;
   Signal turn_over_;
   Bus::TimerId wake_timer_ = 0;
 };

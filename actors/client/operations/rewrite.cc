@@ -87,6 +87,8 @@ Task<Result<TransferReport>> Client::State::change_end(std::string path, InodeIn
     DFS_AWAIT_VALUE(reply, write_slices(workbench(), added, request, old, options, send));
   }
   // Many small appends become one object. If that fails, the next append tries again.
+  TransferOptions merging;
+  merging.needs_server_key = options.needs_server_key;
   for (const uint64_t chunk : reply.urgent) {
     request.edit = Edit::rewrite;
     request.version = reply.info.version;
@@ -94,7 +96,7 @@ Task<Result<TransferReport>> Client::State::change_end(std::string path, InodeIn
     if (!bytes) break;
     request.ranges = {{chunk, bytes->size()}};
     const auto source = std::make_shared<MemorySource>(*bytes);
-    (void)DFS_AWAIT(write_slices(workbench(), source, request, reply.info, {}, send));
+    (void)DFS_AWAIT(write_slices(workbench(), source, request, reply.info, merging, send));
   }
   report.info = reply.info;
   report.receipt = reply.receipt;

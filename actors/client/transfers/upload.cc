@@ -100,6 +100,10 @@ const Blob& Upload::pack_key() const {
 }
 
 Task<Result<TransferReport>> Upload::run() {
+  if (transfer_.options.needs_server_key) {
+    DFS_AWAIT_VALUE(const bool is_needed, transfer_.options.needs_server_key(path_));
+    if (is_needed) use_server_key();
+  }
   const uint64_t size = source_->size();
   transfer_.total_bytes = size;
   seekable_ = source_->seekable() && size != Source::kUnknownSize;
@@ -120,7 +124,7 @@ Task<Result<TransferReport>> Upload::run() {
 // must not see content with a customer's key, and no pack has the server key.
 // Only a content on the storage nodes has copies that the options can count or verify.
 Task<Result<size_t>> Upload::inline_bytes_max(uint64_t size) {
-  if (piece_) co_return kSmallWriteBytesMax;
+  if (piece_ && !must_be_object()) co_return kSmallWriteBytesMax;
   if (hinted_path_ != path_ || must_be_object() || placement_.is_pack() || moved_name_)
     co_return size_t{0};
   const TransferOptions& options = transfer_.options;

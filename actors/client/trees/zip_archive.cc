@@ -8,6 +8,21 @@
 
 namespace dfs {
 
+namespace {
+
+Task<Result<ListReply>> list_then_or_now(Lister then, Lister now, std::string directory,
+                                         std::string after) {
+  Result<ListReply> page = DFS_AWAIT(then(directory, after));
+  if (page.code() == Code::expired) page = DFS_AWAIT(now(directory, after));
+  co_return page;
+}
+
+uint32_t crc_with_name(const ZipEntry& entry, uint32_t crc) {
+  return zip_crc32(entry.name + "//" + std::to_string(entry.size), crc);
+}
+
+}  // namespace
+
 Task<Result<void>> ZipArchive::begin() {
   // A look at the present makes a mount send what it has queued there.
   if (at_.is_now() && !roots_.empty()) DFS_AWAIT_OK(client_.stat(Stat{roots_.front()}));
@@ -24,7 +39,12 @@ Task<Result<void>> ZipArchive::begin() {
 
 void ZipArchive::begin_walk() {
   const List model{{}, {}, kListEntriesMax, false, at_};
-  walk_.emplace(client_.scope(), lister_of(client_, model), tops_);
+  Lister lister = lister_of(client_, model);
+  if (is_of_present_) {
+    const List present{{}, {}, kListEntriesMax};
+    lister = std::bind_front(list_then_or_now, lister, lister_of(client_, present));
+  }
+  walk_.emplace(client_.scope(), std::move(lister), tops_);
 }
 
 Task<Result<std::string>> ZipArchive::next(size_t size) {
@@ -57,15 +77,23 @@ std::optional<ZipEntry> ZipArchive::entry_of(const WalkedEntry& walked) const {
   return entry;
 }
 
-Task<Result<std::string>> ZipArchive::read(std::string path, ByteRange range) {
-  const auto sink = std::make_shared<MemorySink>(true);
+Task<Result<std::string>> ZipArchive::read(WalkedEntry file, ByteRange range) {
+  auto sink = std::make_shared<MemorySink>(true);
   TransferOptions options;
   options.at = at_;
   options.range = range;
   options.cache = CacheUse::none;
-  DFS_AWAIT_OK(client_.get(path, sink, options));
-  if (sink->bytes().size() == range.length) co_return sink->bytes();
-  co_return Error{Code::conflict, path + " has changed while it was read; try again"};
+  Result<TransferReport> got = DFS_AWAIT(client_.get(file.path, sink, options));
+  if (got.code() == Code::expired && is_of_present_) {
+    options.at = at_ = Moment();
+    sink = std::make_shared<MemorySink>(true);
+    got = DFS_AWAIT(client_.get(file.path, sink, options));
+  }
+  if (!got) co_return got.error();
+  const bool is_same =
+      !at_.is_now() || (got->info.ino == file.info.ino && got->info.version == file.info.version);
+  if (is_same && sink->bytes().size() == range.length) co_return sink->bytes();
+  co_return Error{Code::conflict, file.path + " has changed while it was read; try again"};
 }
 
 Result<void> ZipArchive::leave_out(const std::string& name, Code why) {
@@ -79,7 +107,13 @@ Result<void> ZipArchive::leave_out(const std::string& name, Code why) {
 void ZipArchive::add_whole(ZipEntry entry, std::string_view content) {
   entry.crc32 = zip_crc32(content);
   checksums_.push_back(entry.crc32);
-  out_.append(zip_local_header(entry)).append(content);
+  add_header(entry);
+  out_ += content;
+}
+
+void ZipArchive::add_header(const ZipEntry& entry) {
+  names_crc_ = crc_with_name(entry, names_crc_);
+  out_ += zip_local_header(entry);
 }
 
 ZipEntry ZipArchive::left_out_entry(std::string& text) const {
@@ -115,15 +149,15 @@ Task<Result<void>> ZipArchive::add_entry(size_t size) {
   }
   // The first bytes come before the header: only they show whether the asker may read the file.
   const Result<std::string> first =
-      DFS_AWAIT(read(walked->path, {0, std::min<uint64_t>(size, entry->size)}));
+      DFS_AWAIT(read(*walked, {0, std::min<uint64_t>(size, entry->size)}));
   if (first.code() == Code::denied || first.code() == Code::bad_name) {
     co_return leave_out(entry->name, first.code());
   }
   if (!first) co_return first.error();
-  out_ += zip_local_header(*entry);
+  add_header(*entry);
   append_zip_content(out_, *entry, 0, *first);
   entry->crc32 = zip_crc32(*first);
-  opened_ = OpenedEntry{walked->path, std::move(*entry), first->size()};
+  opened_ = OpenedEntry{*walked, std::move(*entry), first->size()};
   co_return Result<void>();
 }
 
@@ -136,7 +170,7 @@ Task<Result<void>> ZipArchive::add_content(size_t size) {
     opened_.reset();
     co_return Result<void>();
   }
-  DFS_AWAIT_VALUE(const std::string bytes, read(opened_->path, {opened_->done, length}));
+  DFS_AWAIT_VALUE(const std::string bytes, read(opened_->file, {opened_->done, length}));
   entry.crc32 = zip_crc32(bytes, entry.crc32);
   append_zip_content(out_, entry, opened_->done, bytes);
   opened_->done += length;
@@ -152,6 +186,7 @@ void ZipArchive::index(ZipEntry entry) {
   const std::string header = zip_central_header(entry);
   out_ += header;
   index_bytes_ += header.size();
+  indexed_names_crc_ = crc_with_name(entry, indexed_names_crc_);
   ++indexed_;
 }
 
@@ -165,8 +200,9 @@ Task<Result<void>> ZipArchive::add_to_index() {
   if (entry && checksums_.empty()) co_return changed;
   if (entry) index(*entry);
   if (walked) co_return Result<void>();
-  // The two walks may differ if the heads could not make the moment steady.
-  if (!checksums_.empty() || entries_bytes_ != index_offset_) co_return changed;
+  // The two walks may differ if the heads could not make the moment steady, or have forgotten it.
+  if (!checksums_.empty() || entries_bytes_ != index_offset_ || names_crc_ != indexed_names_crc_)
+    co_return changed;
   out_ += zip_end_records(indexed_, entries_bytes_, index_bytes_);
   stage_ = Stage::done;
   co_return Result<void>();

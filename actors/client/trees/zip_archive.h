@@ -2,6 +2,8 @@
 //
 // The archive shows one moment, so the files may change meanwhile. Its index comes from a second
 // walk over the same moment. So it keeps only four bytes per entry in memory: the checksum.
+// If history forgets the beginning of an archive of the present, the rest comes from the present.
+// A change of its files may then end it with `conflict`.
 #pragma once
 
 #include <deque>
@@ -43,7 +45,7 @@ class ZipArchive {
  private:
   enum class Stage : uint8_t { entries, index, done };
   struct OpenedEntry {
-    std::string path;
+    WalkedEntry file;
     ZipEntry entry;
     uint64_t done = 0;
   };
@@ -52,7 +54,8 @@ class ZipArchive {
   Task<Result<void>> add_entry(size_t size);
   Task<Result<void>> add_content(size_t size);
   Task<Result<void>> add_to_index();
-  Task<Result<std::string>> read(std::string path, ByteRange range);
+  Task<Result<std::string>> read(WalkedEntry file, ByteRange range);
+  void add_header(const ZipEntry& entry);
   void add_whole(ZipEntry entry, std::string_view content);
   void index(ZipEntry entry);
   Result<void> leave_out(const std::string& name, Code why);
@@ -63,6 +66,7 @@ class ZipArchive {
   Client& client_;
   const std::vector<std::string> roots_;
   Moment at_;
+  const bool is_of_present_ = at_.is_now();
   const std::string base_;
   int64_t begun_ms_ = 0;
   std::function<bool(const WalkedEntry&)> hidden_;
@@ -79,6 +83,8 @@ class ZipArchive {
   std::map<uint64_t, std::string> left_out_;
   std::set<uint64_t> too_deep_;
   uint64_t indexed_ = 0;
+  uint32_t names_crc_ = 0;  // of the names and sizes that each walk has found
+  uint32_t indexed_names_crc_ = 0;
   uint64_t entries_bytes_ = 0;  // of the indexed entries
   uint64_t index_bytes_ = 0;
 };

@@ -24,11 +24,12 @@ uint64_t Downloads::window_bytes() const {
 
 // Nodes send whole parts. What waits here does so for others that come from the nodes, and never
 // for a client.
-Task<std::shared_ptr<TransferMemory::Share>> Downloads::take_memory(Bus& bus, uint64_t window) {
+Task<std::shared_ptr<TransferMemory::Share>> Downloads::take_memory(Bus& bus, std::string user,
+                                                                    uint64_t window) {
   const size_t all = std::max<size_t>(all_.under_way, 1);
   fetching_.resize(static_cast<int64_t>(kWindowsBytes * own_ / all));
   const auto bytes = static_cast<int64_t>(std::max<uint64_t>(window, kPartBytes));
-  return fetching_.take(bus, bytes, bytes);
+  return fetching_.take(bus, std::move(user), bytes, bytes);
 }
 
 }  // namespace dfs::gateway

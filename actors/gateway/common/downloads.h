@@ -45,7 +45,8 @@ class Downloads {
   uint64_t window_bytes() const;  // it shrinks with the number of downloads
   bool read_ahead() const { return all_.under_way <= kAheadMax; }
   // For a window on its way from the nodes. Each actor has the share of its downloads.
-  Task<std::shared_ptr<TransferMemory::Share>> take_memory(Bus& bus, uint64_t window);
+  Task<std::shared_ptr<TransferMemory::Share>> take_memory(Bus& bus, std::string user,
+                                                           uint64_t window);
 
  private:
   AllDownloads& all_;

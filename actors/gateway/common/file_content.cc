@@ -14,7 +14,13 @@ class WindowSink : public Sink {
   explicit WindowSink(std::shared_ptr<Window> window) : window_(std::move(window)) {}
 
   bool seekable() const override { return false; }
-  Result<void> prepare(uint64_t) override { return {}; }
+  // A second get follows. It gives the rest, if it finds this file.
+  void expect(Ino ino) { expected_ = ino; }
+  void describe(const InodeInfo& info) override { found_ = info.ino; }
+  Result<void> prepare(uint64_t) override {
+    if (expected_ == 0 || found_ == expected_) return {};
+    return {Code::conflict, "the file was replaced during the download; try again"};
+  }
   Result<void> write(uint64_t offset, const void* data, size_t size) override {
     return pass(offset, Payload::of(std::string(static_cast<const char*>(data), size)));
   }
@@ -29,15 +35,22 @@ class WindowSink : public Sink {
 
  private:
   Result<void> pass(uint64_t offset, Payload piece) {
-    if (offset + piece.size() == window_->range.length) {
+    const uint64_t end = offset + piece.size();
+    if (end <= passed_) return {};
+    if (offset < passed_) piece = piece.slice(passed_ - offset, end - passed_);
+    if (end == window_->range.length) {
       last = std::move(piece);
     } else {
+      passed_ = end;
       window_->add(std::move(piece));
     }
     return {};
   }
 
   const std::shared_ptr<Window> window_;
+  uint64_t passed_ = 0;
+  Ino expected_ = 0;
+  Ino found_ = 0;
 };
 
 }  // namespace
@@ -47,9 +60,10 @@ void Window::add(Payload piece) {
   changed.notify();
 }
 
-WindowedContent::WindowedContent(Bus& bus, ByteRange range, Downloads& downloads)
+WindowedContent::WindowedContent(Bus& bus, ByteRange range, Downloads& downloads, std::string user)
     : bus_(bus),
       downloads_(downloads),
+      user_(std::move(user)),
       given_(range.offset),
       asked_(range.offset),
       end_(range.offset + range.length) {}
@@ -84,7 +98,7 @@ bool WindowedContent::wants_window() const {
 }
 
 Task<void> WindowedContent::fill(std::shared_ptr<Window> window) {
-  const auto share = DFS_AWAIT(downloads_.take_memory(bus_, window->range.length));
+  const auto share = DFS_AWAIT(downloads_.take_memory(bus_, user_, window->range.length));
   Result<void> outcome = DFS_AWAIT(fetch(window));
   window->outcome.emplace(std::move(outcome));
   window->changed.notify();
@@ -137,8 +151,19 @@ Task<Result<void>> FileContent::fetch(std::shared_ptr<Window> window) {
   options.range = window->range;
   options.window_parts = Downloads::kWindowBytesMax / kPartBytes;
   options.cache = CacheUse::none;
-  DFS_AWAIT_VALUE(const TransferReport report, session_->client.get(path_, sink, options));
-  if (report.bytes != window->range.length) {
+  Result<TransferReport> report = DFS_AWAIT(session_->client.get(path_, sink, options));
+  if (report.code() == Code::expired) {
+    options.at = Moment();
+    options.expected_version = info_.version;
+    sink->expect(info_.ino);
+    report = DFS_AWAIT(session_->client.get(path_, sink, options));
+    if (report) {
+      at_ = Moment();
+      at_.index = report->freshness.applied;
+    }
+  }
+  if (!report) co_return report.error();
+  if (report->bytes != window->range.length) {
     co_return Error{Code::corrupt, path_ + " is shorter than it was said to be"};
   }
   window->add(std::move(sink->last));

@@ -31,7 +31,7 @@ class WindowedContent : public Content {
   // Windows that are on their way or wait. Together they have about Downloads::window_bytes().
   static constexpr size_t kWindowsMax = 16;
 
-  WindowedContent(Bus& bus, ByteRange range, Downloads& downloads);
+  WindowedContent(Bus& bus, ByteRange range, Downloads& downloads, std::string user = {});
   Task<Result<Pieces>> next() override;
   bool ahead() const override { return downloads_.read_ahead(); }
   // The heads have just let the reader open this file. So its bytes may come from HotObjects.
@@ -55,6 +55,7 @@ class WindowedContent : public Content {
 
   Bus& bus_;
   Downloads& downloads_;
+  const std::string user_;
   const Downloads::UnderWay counted_{downloads_};
   uint64_t given_;  // offsets in the file: of the next byte for the client,
   uint64_t asked_;  // of the next window,
@@ -68,14 +69,16 @@ class WindowedContent : public Content {
 };
 
 // Each window is a get of its own. All read the state after one log entry, so the file may be
-// replaced or removed meanwhile.
+// replaced or removed meanwhile. When history no longer has that state, they read the present. The
+// file must then be unchanged.
 class FileContent : public WindowedContent {
  public:
-  FileContent(std::shared_ptr<Session> session, std::string path, Moment at, ByteRange range,
-              Downloads& downloads)
-      : WindowedContent(session->bus, range, downloads),
+  FileContent(std::shared_ptr<Session> session, std::string path, Moment at, InodeInfo info,
+              ByteRange range, Downloads& downloads)
+      : WindowedContent(session->bus, range, downloads, session->user),
         session_(std::move(session)),
         path_(std::move(path)),
+        info_(std::move(info)),
         at_(std::move(at)) {}
   ~FileContent() override { end_fetches(); }
 
@@ -85,7 +88,8 @@ class FileContent : public WindowedContent {
 
   const std::shared_ptr<Session> session_;
   const std::string path_;
-  const Moment at_;
+  const InodeInfo info_;
+  Moment at_;  // the latest that is known to have this content
 };
 
 }  // namespace dfs::gateway

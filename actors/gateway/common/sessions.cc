@@ -1,5 +1,7 @@
 #include "actors/gateway/common/sessions.h"
 
+#include <algorithm>
+
 #include "actors/client/ask.h"
 #include "actors/client/homes.h"
 #include "actors/gateway/http/forms.h"
@@ -16,6 +18,12 @@ namespace {
 
 constexpr Duration kTidyPeriod = std::chrono::seconds(5);
 constexpr size_t kSecretBytes = 32;
+constexpr Duration kRoomPause = std::chrono::milliseconds(50);
+// Above these sizes of the roll, idle sessions go. The first ones come back without a log-in, or
+// their user has many.
+constexpr size_t kCrowdedSessions = Sessions::kSessionsMax / 2;
+constexpr size_t kPackedSessions = Sessions::kSessionsMax / 10 * 9;
+constexpr size_t kManySessionsOfUser = 64;
 
 ClientSettings settings_of(Session& session, std::string ticket, bool spreads_reads) {
   ClientSettings settings;
@@ -51,21 +59,29 @@ void Session::keep_in_cookie(const std::string& ticket) {
   cookie = secret_in(cookie) + "." + ticket_text(ticket);
 }
 
+std::string Session::party_of(const HttpRequest& request) const {
+  return user.empty() ? "from " + client_network(request.source) : user;
+}
+
 std::string session_cookie(const std::string& value, const HttpRequest& request) {
   return "zdfs=" + value + "; Path=" + request.prefix + "/; HttpOnly; SameSite=Strict" +
          (request.secure ? "; Secure" : "") + (value.empty() ? "; Max-Age=0" : "");
 }
 
-bool SessionRoll::enter(size_t name, size_t most) {
-  const auto holders = holders_.lock();
-  if (holders->size() >= most && !holders->contains(name)) return false;
-  ++(*holders)[name];
+bool SessionRoll::enter(size_t name, size_t most, const std::string& user) {
+  const auto table = table_.lock();
+  if (!table->entries.contains(name)) {
+    FairShares::Seat seat = table->shares.take(user, most);
+    if (!seat) return false;
+    table->entries[name].seat = std::move(seat);
+  }
+  ++table->entries[name].holders;
   return true;
 }
 
 void SessionRoll::leave(size_t name) {
-  const auto holders = holders_.lock();
-  if (--(*holders)[name] == 0) holders->erase(name);
+  const auto table = table_.lock();
+  if (--table->entries[name].holders == 0) table->entries.erase(name);
 }
 
 Sessions::Sessions(Bus& bus, bool spreads_reads, std::shared_ptr<SessionRoll> roll)
@@ -73,10 +89,11 @@ Sessions::Sessions(Bus& bus, bool spreads_reads, std::shared_ptr<SessionRoll> ro
   guest_ = std::make_shared<Session>(bus_, fresh_address(), "", spreads_reads_);
   addresses_.emplace(guest_->bus.address(), guest_.get());
   tidy();
+  look_after_requests();
 }
 
 Sessions::~Sessions() {
-  bus_.cancel(timer_);
+  for (const Bus::TimerId timer : {timer_, room_timer_, requests_timer_}) bus_.cancel(timer);
 }
 
 std::string Sessions::fresh_address() {
@@ -87,6 +104,7 @@ Result<std::shared_ptr<Session>> Sessions::stranger_at(const std::string& source
   const std::string network = client_network(source);
   if (network.empty()) return guest_;
   if (const auto known = strangers_.find(network); known != strangers_.end()) return known->second;
+  if (strangers_.size() >= kStrangersMax / 2) make_room_soon();
   if (strangers_.size() >= kStrangersMax) {
     return Error{Code::busy, "too many people log in at this moment; try again", {}, 5000};
   }
@@ -99,12 +117,14 @@ Result<std::shared_ptr<Session>> Sessions::stranger_at(const std::string& source
 
 Task<Result<TicketReply>> Sessions::log_in(std::string source, LogIn request) {
   DFS_CO_VALUE(const std::shared_ptr<Session> stranger, stranger_at(source));
+  stranger->bus.speak_for(source);
   const Result<TicketReply> ticket = DFS_AWAIT(stranger->client.log_in(std::move(request)));
   co_return DFS_AWAIT(with_home(busy_if_throttled(ticket)));
 }
 
 Task<Result<TicketReply>> Sessions::finish_oidc(std::string source, FinishOidcLogIn request) {
   DFS_CO_VALUE(const std::shared_ptr<Session> stranger, stranger_at(source));
+  stranger->bus.speak_for(source);
   const Result<TicketReply> ticket = DFS_AWAIT(ask_monitor(stranger->client, std::move(request)));
   co_return DFS_AWAIT(with_home(busy_if_throttled(unavailable_if_away(ticket))));
 }
@@ -121,16 +141,20 @@ Task<Result<TicketReply>> Sessions::with_home(Result<TicketReply> ticket) {
 
 Task<Result<TicketReply>> Sessions::sign_up(std::string source, SignUp request) {
   DFS_CO_VALUE(const std::shared_ptr<Session> stranger, stranger_at(source));
+  stranger->bus.speak_for(source);
   co_return busy_if_throttled(DFS_AWAIT(stranger->client.sign_up(std::move(request))));
 }
 
 Result<std::shared_ptr<Session>> Sessions::add(std::string key, const std::string& ticket) {
   const size_t name = std::hash<std::string>()(key);
-  if (sessions_.size() >= kSessionsMax || !roll_->enter(name, kSessionsMax)) {
-    return Error{Code::busy, "too many people are logged in here; try again later", {}, 10'000};
+  const Result<Ticket> known = unverified_ticket(ticket);
+  if (std::max(sessions_.size(), roll_->size()) >= kCrowdedSessions) make_room_soon();
+  if (sessions_.size() >= kSessionsMax ||
+      !roll_->enter(name, kSessionsMax, known ? known->user : "")) {
+    return Error{Code::busy, "too many keys and log-ins are in use here; try again", {}, 1000};
   }
   auto session = std::make_shared<Session>(bus_, fresh_address(), ticket, spreads_reads_);
-  if (const auto known = unverified_ticket(ticket)) {
+  if (known) {
     session->user = known->user;
     session->admin = known->role == Role::admin;
     session->uid = known->uid;
@@ -231,7 +255,7 @@ void Sessions::end(const std::shared_ptr<Session>& session) {
   if (session != guest_) session->ended = true;
 }
 
-// Only here are sessions destroyed: never on the stack of a flow of theirs.
+// Only timers destroy sessions: never on the stack of a flow of theirs.
 void Sessions::tidy() {
   const Instant now = bus_.now();
   const int64_t wall_ms = bus_.wall_ms();
@@ -243,10 +267,51 @@ void Sessions::tidy() {
     roll_->leave(session->on_roll);
     return true;
   });
+  forget_strangers();
+  displace_idle();
+  timer_ = bus_.after(kTidyPeriod, [this] { tidy(); });
+}
+
+void Sessions::forget_strangers() {
   std::erase_if(strangers_, [&](const auto& entry) {
     return entry.second.use_count() == 1 && addresses_.erase(entry.second->bus.address()) != 0;
   });
-  timer_ = bus_.after(kTidyPeriod, [this] { tidy(); });
+}
+
+void Sessions::make_room_soon() {
+  if (room_timer_ != 0) return;
+  room_timer_ = bus_.after(kRoomPause, [this] {
+    room_timer_ = 0;
+    bus_.cancel(timer_);
+    tidy();
+  });
+}
+
+// An actor can displace only its own sessions. So each begins long before the roll is full.
+void Sessions::displace_idle() {
+  if (roll_->size() <= kCrowdedSessions) return;
+  std::vector<decltype(sessions_)::iterator> idle;
+  for (auto each = sessions_.begin(); each != sessions_.end(); ++each) {
+    if (each->second.use_count() == 1) idle.push_back(each);
+  }
+  std::sort(idle.begin(), idle.end(),
+            [](auto a, auto b) { return a->second->used < b->second->used; });
+  for (const auto& entry : idle) {
+    const Session& session = *entry->second;
+    const bool goes_first = !session.renewed || roll_->size_of(session.user) > kManySessionsOfUser;
+    // A tenth more goes, so that the next sessions cause no further round.
+    if (roll_->size() <= (goes_first ? kCrowdedSessions / 10 * 9 : kPackedSessions)) continue;
+    addresses_.erase(session.bus.address());
+    roll_->leave(session.on_roll);
+    sessions_.erase(entry);
+  }
+}
+
+void Sessions::look_after_requests() {
+  for (const auto& [key, session] : sessions_) {
+    if (session.use_count() > 1) long_requests_.look_after(session);
+  }
+  requests_timer_ = bus_.after(LongRequests::kPeriod, [this] { look_after_requests(); });
 }
 
 void Sessions::receive(Envelope envelope) {

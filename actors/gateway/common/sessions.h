@@ -11,8 +11,10 @@
 #include "actors/client/client.h"
 #include "actors/client/owner_names.h"
 #include "actors/gateway/common/client_bus.h"
+#include "actors/gateway/common/long_requests.h"
 #include "actors/gateway/http/guarded.h"
 #include "actors/gateway/http/http.h"
+#include "messages/fair_share.h"
 #include "messages/teams/oidc.h"
 
 namespace dfs::gateway {
@@ -21,6 +23,10 @@ struct Session {
   Session(Bus& shared, std::string address, std::string ticket, bool spreads_reads = false);
   void keep_in_cookie(const std::string& ticket);
   OwnerNames owner_names() { return {client, user, uid, gid}; }
+  // What has no end of its own, such as a feed or a lock, ends then.
+  bool has_expired() const { return !user.empty() && !renewed && expires_ms <= bus.wall_ms(); }
+  // Whose share a request uses: that of the user, or else that of the client's network.
+  std::string party_of(const HttpRequest& request) const;
 
   ClientBus bus;
   std::string user = {};  // empty: nobody is logged in
@@ -37,6 +43,10 @@ struct Session {
   bool ended = false;
   size_t on_roll = 0;    // its name in the SessionRoll
   size_t followers = 0;  // flows that want to hear what is published
+  // For LongRequests.
+  bool watched = false;  // its requests would not notice that the user is locked
+  bool may_prolong = true;
+  Result<void> standing = {};  // why its requests must end
   Client client;
 };
 
@@ -46,13 +56,23 @@ std::string session_cookie(const std::string& value, const HttpRequest& request)
 // The sessions of all actors of a gateway. One that several actors have counts once.
 class SessionRoll {
  public:
-  // False if the name is new, and `most` others are there.
-  bool enter(size_t name, size_t most);
+  // False if the name is new, and the user has their share of `most`.
+  bool enter(size_t name, size_t most, const std::string& user = {});
   void leave(size_t name);
-  size_t size() const { return holders_.lock()->size(); }
+  size_t size() const { return table_.lock()->entries.size(); }
+  size_t size_of(const std::string& user) const { return table_.lock()->shares.of(user); }
 
  private:
-  Guarded<std::map<size_t, uint32_t>> holders_;
+  struct Entry {
+    FairShares::Seat seat;
+    uint32_t holders = 0;
+  };
+  struct Table {
+    FairShares shares;
+    std::map<size_t, Entry> entries;
+  };
+
+  Guarded<Table> table_;
 };
 
 // Those of one actor.
@@ -90,6 +110,7 @@ class Sessions {
   // It takes no more requests, and goes when those under way are answered.
   void end(const std::shared_ptr<Session>& session);
   size_t size() const { return roll_->size(); }  // of the whole gateway
+  LongRequests& long_requests() { return long_requests_; }
 
   // `login_needed` if the cluster asks for tickets. It does so from its beginning or never.
   Task<Result<void>> check_guests();
@@ -108,6 +129,10 @@ class Sessions {
   Task<Result<TicketReply>> with_home(Result<TicketReply> ticket);
   std::string fresh_address();
   void tidy();
+  void make_room_soon();
+  void displace_idle();
+  void forget_strangers();
+  void look_after_requests();
 
   Bus& bus_;
   const bool spreads_reads_;
@@ -118,6 +143,9 @@ class Sessions {
   std::shared_ptr<Session> guest_;
   std::optional<Error> refusal_of_guests_;
   Bus::TimerId timer_ = 0;
+  Bus::TimerId room_timer_ = 0;
+  Bus::TimerId requests_timer_ = 0;
+  LongRequests long_requests_;
 };
 
 }  // namespace dfs::gateway

@@ -14,8 +14,9 @@ inline constexpr int64_t kBlocksHeld = 3;
 inline constexpr int64_t kBodyBytes = 2ull << 20;
 
 inline Task<std::shared_ptr<TransferMemory::Share>> take_upload_memory(TransferMemory& memory,
-                                                                       Bus& bus) {
-  return memory.take(bus, kBlocksHeld * kBlockBytesMin + kBodyBytes,
+                                                                       Bus& bus,
+                                                                       std::string party) {
+  return memory.take(bus, std::move(party), kBlocksHeld * kBlockBytesMin + kBodyBytes,
                      kBlocksHeld * kBlockBytesDefault + kBodyBytes);
 }
 

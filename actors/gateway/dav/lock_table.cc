@@ -39,16 +39,17 @@ bool erase_lock(std::multimap<Key, LockHandle>& map, const Key& key, const Activ
 
 }  // namespace
 
-LockTable::LockTable(Bus& bus) : bus_(bus), name_("webdav/" + to_hex(secure_random(8))) {
+LockTable::LockTable(Bus& bus, size_t locks_max)
+    : bus_(bus), locks_max_(locks_max), name_("webdav/" + to_hex(secure_random(8))) {
   sweep();
 }
 
-LockOptions LockTable::options_for(const std::string& user) const {
-  return {true, Duration::zero(), name_ + "/" + user, {}};
+LockOptions LockTable::options_for(uint32_t uid) const {
+  return {true, Duration::zero(), name_ + "/" + std::to_string(uid), {}};
 }
 
 bool LockTable::is_active(const ActiveLock& lock) const {
-  return bus_.now() < lock.ends && !lock.holder->lost();
+  return bus_.now() < lock.ends && !lock.holder->lost() && !lock.session->has_expired();
 }
 
 std::vector<LockHandle> LockTable::covering(const Identity& identity) const {
@@ -82,7 +83,7 @@ std::vector<std::pair<std::string, LockHandle>> LockTable::within(const Identity
   return found;
 }
 
-Result<void> LockTable::check(const Identity& changed, Reach reach, const std::string& user,
+Result<void> LockTable::check(const Identity& changed, Reach reach, uint32_t uid,
                               const std::set<std::string>& tokens) const {
   std::map<std::string, Ino> touched;
   for (const std::string& path : changed.paths) {
@@ -93,7 +94,7 @@ Result<void> LockTable::check(const Identity& changed, Reach reach, const std::s
     for (const auto& [path, lock] : within(changed)) touched.emplace(path, lock->ino);
   }
   const auto is_shown = [&](const LockHandle& lock) {
-    return lock->session->user == user && tokens.contains(lock->token);
+    return lock->session->uid == uid && tokens.contains(lock->token);
   };
   for (const auto& [path, ino] : touched) {
     // Several locks on one resource are shared ones. One of their tokens is enough.
@@ -106,7 +107,9 @@ Result<void> LockTable::check(const Identity& changed, Reach reach, const std::s
 }
 
 Task<Result<void>> LockTable::take(LockHandle lock, Resource resource) {
-  if (by_ino_.size() >= kLocksMax) co_return Error{Code::busy, "this gateway has 10,000 locks"};
+  lock->seat = shares_.take(lock->session->user, locks_max_);
+  if (!lock->seat)
+    co_return Error{Code::busy, "you have your share of the locks of this gateway; unlock some"};
   const Identity identity = resource.content();
   std::vector<std::pair<std::string, LockHandle>> others;
   if (lock->deep) others = within(identity);
@@ -117,7 +120,7 @@ Task<Result<void>> LockTable::take(LockHandle lock, Resource resource) {
   lock->ino = identity.ino;
   lock->token = fresh_token();
   lock->holder = std::make_unique<LockOwner>(lock->session->client.locks(),
-                                             options_for(lock->session->user).owner);
+                                             options_for(lock->session->uid).owner);
   // The table has the lock while the cluster is asked. It goes if that fails, or the client leaves.
   struct Reservation {
     LockTable& table;

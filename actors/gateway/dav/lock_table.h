@@ -31,6 +31,7 @@ struct ActiveLock {
   Ino ino = 0;                             // 0: the file is being made
   LockId number = 0;                       // in the cluster; 0: it is being asked for
   std::unique_ptr<LockOwner> holder = {};  // after `session`, whose client it uses
+  FairShares::Seat seat = {};
 };
 using LockHandle = std::shared_ptr<ActiveLock>;
 
@@ -44,7 +45,7 @@ class LockTable {
  public:
   static constexpr size_t kLocksMax = 10'000;
 
-  explicit LockTable(Bus& bus);
+  explicit LockTable(Bus& bus, size_t locks_max = kLocksMax);
   ~LockTable() { bus_.cancel(timer_); }
   LockTable(const LockTable&) = delete;
   LockTable& operator=(const LockTable&) = delete;
@@ -59,10 +60,10 @@ class LockTable {
 
   std::vector<LockHandle> covering(const Identity& identity) const;
   // `locked` unless the user has shown a token for each locked resource that the change touches.
-  Result<void> check(const Identity& changed, Reach reach, const std::string& user,
+  Result<void> check(const Identity& changed, Reach reach, uint32_t uid,
                      const std::set<std::string>& tokens) const;
   // For changes of this user: they pass the user's own locks and wait for no others.
-  LockOptions options_for(const std::string& user) const;
+  LockOptions options_for(uint32_t uid) const;
 
  private:
   bool is_active(const ActiveLock& lock) const;
@@ -73,6 +74,8 @@ class LockTable {
   void sweep();
 
   Bus& bus_;
+  const size_t locks_max_;
+  FairShares shares_;                               // by user
   const std::string name_;                          // of this gateway, in the names of owners
   std::multimap<std::string, LockHandle> by_path_;  // by `path`, and by `root` if that differs
   std::multimap<Ino, LockHandle> by_ino_;           // each lock once

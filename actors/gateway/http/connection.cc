@@ -8,13 +8,17 @@
 namespace dfs::gateway {
 
 HttpConnection::HttpConnection(int socket, const sockaddr_storage& address,
-                               std::shared_ptr<const void> seat)
-    : own_(socket), address_(address), seat_(std::move(seat)) {
+                               std::shared_ptr<const void> seat, std::shared_ptr<Occupancy> port)
+    : own_(socket),
+      address_(address),
+      seat_(std::move(seat)),
+      occupant_(std::make_shared<Occupant>(std::move(port), socket)) {
   const int on = 1;
   (void)::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
 }
 
 HttpConnection::~HttpConnection() {
+  occupant_->move_to(-1);
   if (own_ >= 0) ::close(own_);
 }
 
@@ -31,6 +35,7 @@ int HttpConnection::lend() {
 // anew.
 void HttpConnection::keep() {
   own_ = ::fcntl(lent_, F_DUPFD_CLOEXEC, 0);
+  occupant_->move_to(own_);
 }
 
 bool HttpConnection::has_only_counted_bytes() const {

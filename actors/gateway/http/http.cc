@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/gateway/http/occupancy.h"
 #include "actors/gateway/http/text.h"
 #include "messages/crypto/hashes.h"
 #include "messages/types.h"
@@ -116,6 +117,15 @@ bool RequestBody::take(std::string_view bytes) {
 void RequestBody::end() {
   ended_ = true;
   changed_.notify();
+}
+
+Result<void> HttpRequest::take_share(const std::string& party) const {
+  const std::shared_ptr<Occupant> connection = occupant.lock();
+  if (connection == nullptr || connection->begin_request(party)) return {};
+  return Error{Code::busy,
+               "you have your share of the requests that this gateway serves at once; send fewer",
+               {},
+               1000};
 }
 
 std::string HttpRequest::header(std::string_view name) const {

@@ -46,6 +46,8 @@ class RequestBody {
 
 using ByteCount = std::atomic<uint64_t>;
 
+class Occupant;
+
 struct HttpRequest {
   std::string method;
   std::string path;                                         // decoded, with any bytes but NUL
@@ -63,6 +65,10 @@ struct HttpRequest {
   std::string sent_path = {};       // with its escapes
   uint64_t received_bytes = 0;      // of the body, so far
   std::shared_ptr<ByteCount> sent_bytes = {};  // the server adds those of the answer, if it is set
+  std::weak_ptr<Occupant> occupant = {};       // its connection
+
+  // Counts the request for `party` until its answer is sent. `busy` if that has its share.
+  Result<void> take_share(const std::string& party) const;
 
   // Empty when it is not there.
   std::string header(std::string_view name) const;

@@ -66,6 +66,11 @@ bool was_folded(std::string_view name, std::string_view value) {
 
 }  // namespace
 
+HttpExchange::~HttpExchange() {
+  scope_.clear();
+  if (const auto occupant = request_->occupant.lock()) occupant->end_request();
+}
+
 void HttpExchange::read_headers() {
   for_each_value(
       connection_, MHD_HEADER_KIND, [this](std::string_view name, std::string_view value) {
@@ -112,6 +117,7 @@ Result<std::string> HttpExchange::read_target(const char* url) {
 
 bool HttpExchange::begin(const char* url, const char* method, const char* version) {
   request_->method = method;
+  request_->occupant = socket_.occupant();
   request_->source = source_of(connection_);
   request_->secure = host_.secure;
   read_headers();
@@ -262,7 +268,8 @@ bool HttpExchange::queue() {
   if (response == nullptr) return false;
   // Before an empty body, libmicrohttpd may send no "100 Continue". boto3 then misreads the next
   // answer on this connection.
-  if (request_->body->size() == 0 && request_->headers.contains("expect")) {
+  const bool is_misread = request_->body->size() == 0 && request_->headers.contains("expect");
+  if (is_misread || socket_.occupant()->gives_way()) {
     (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONNECTION, "close");
   }
   for (const auto& [name, value] : response_->headers) {

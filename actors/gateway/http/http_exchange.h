@@ -40,7 +40,7 @@ class HttpExchange {
 
   HttpExchange(HttpHost& host, MHD_Connection* connection, HttpConnection& socket)
       : host_(host), connection_(connection), socket_(socket) {}
-  ~HttpExchange() { scope_.clear(); }
+  ~HttpExchange();
   HttpExchange(const HttpExchange&) = delete;
   HttpExchange& operator=(const HttpExchange&) = delete;
 

@@ -57,6 +57,7 @@ class EventContent : public Content {
   Task<Result<Pieces>> next() override {
     timer_ = session_->bus.after(kSilenceMax, [this] {
       text_ += ":\n\n";
+      over_ = over_ || session_->has_expired();
       changed_.notify();
     });
     while (text_.empty() && !over_) DFS_AWAIT(changed_.wait());
@@ -77,6 +78,7 @@ class EventContent : public Content {
   }
 
   bool take(const ReadEventsReply& page) {
+    if (begun_ && session_->has_expired()) return false;
     // Something is sent at once, so that the other side knows that it is connected.
     if (!std::exchange(begun_, true)) text_ = ":\n\n";
     text_ += text_of(page);

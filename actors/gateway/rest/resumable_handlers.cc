@@ -12,6 +12,7 @@
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/common/upload_memory.h"
 #include "actors/gateway/http/forms.h"
+#include "actors/gateway/rest/bucket_door.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/pins.h"
 #include "actors/gateway/rest/tus.h"
@@ -313,10 +314,12 @@ Answered continue_upload(Call call) {
     if (!more.empty()) co_return too_long;
     co_return tus_response(204, offset);
   }
-  const auto memory = DFS_AWAIT(take_upload_memory(*call.uploads, call.session->bus));
+  const auto memory = DFS_AWAIT(
+      take_upload_memory(*call.uploads, call.session->bus, call.session->party_of(*call.request)));
   const uint64_t piece_bytes =
       std::min(kPieceBytesMax, std::bit_floor(static_cast<uint64_t>(memory->bytes()) / 2));
   TransferOptions options;
+  obey_default_encryption(call, options);
   uint32_t copies = UINT32_MAX;  // the fewest of any block
   while (offset < length) {
     std::string piece = DFS_AWAIT(body.read(piece_bytes));

@@ -10,6 +10,7 @@
 #include "actors/gateway/http/conditions.h"
 #include "actors/gateway/http/http_time.h"
 #include "actors/gateway/http/ranges.h"
+#include "actors/gateway/rest/bucket_door.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/pins.h"
 #include "actors/gateway/rest/views.h"
@@ -36,14 +37,15 @@ class BodySource : public Source {
 };
 
 Task<Result<TransferReport>> store(Call call, TransferOptions options) {
+  obey_default_encryption(call, options);
   const uint64_t size = call.request->body->size();
   if (size <= kWholeBytesMax) {
     std::string bytes = DFS_AWAIT(call.request->body->read(size));
     auto source = std::make_shared<MemorySource>(std::move(bytes));
     co_return DFS_AWAIT(call.client().put(source, call.path, options));
   }
-  const std::shared_ptr<TransferMemory::Share> share =
-      DFS_AWAIT(take_upload_memory(*call.uploads, call.session->bus));
+  const std::shared_ptr<TransferMemory::Share> share = DFS_AWAIT(
+      take_upload_memory(*call.uploads, call.session->bus, call.session->party_of(*call.request)));
   options.block_bytes = block_bytes_in(*share);
   auto source = std::make_shared<BodySource>(call.request);
   co_return DFS_AWAIT(call.client().put(source, call.path, options));
@@ -168,7 +170,7 @@ Answered get_file(Call call) {
     if (is_now) at.index = file.freshness.applied;
     open = [session = call.session, path = call.path, at = at, info = info, is_now,
             downloads = call.downloads](const ByteRange& range) {
-      auto content = std::make_shared<FileContent>(session, path, at, range, *downloads);
+      auto content = std::make_shared<FileContent>(session, path, at, info, range, *downloads);
       if (is_now) content->may_be_hot(info);
       return content;
     };

@@ -31,7 +31,7 @@ class ZipContent : public Content {
   bool ahead() const override { return downloads_.read_ahead(); }
   Task<Result<Pieces>> next() override {
     const uint64_t window = downloads_.window_bytes();
-    const auto share = DFS_AWAIT(downloads_.take_memory(session_->bus, window));
+    const auto share = DFS_AWAIT(downloads_.take_memory(session_->bus, session_->user, window));
     DFS_AWAIT_VALUE(std::string bytes, archive_.next(window));
     Pieces pieces;
     if (!bytes.empty()) pieces.push_back(Payload::of(std::move(bytes)));

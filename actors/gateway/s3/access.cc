@@ -137,6 +137,7 @@ class Decision {
     if (!call_.signer.anonymous) {
       DFS_AWAIT_VALUE(const bool owns_key, show_ticket());
       if (owns_key) co_return Result<void>();
+      call_.signer.session->watched = true;
     }
     DFS_CO_VALUE(call_.lent, call_.sessions.of_ticket(rules_.ticket));
     co_return Result<void>();
@@ -150,6 +151,26 @@ class Decision {
   const Permission* const permission_;
   Metadata metadata_;  // of the stored object, if the rules look at it
 };
+
+// Whoever may read an object may read it by the id of its latest version. `by_version` is what the
+// rules say about versions.
+Task<Result<void>> authorize_latest(Call& call, std::string action, Intent intent,
+                                    Result<void> by_version) {
+  Call plain = call;
+  plain.name.version.clear();
+  plain.judged.clear();
+  Decision decision(plain, action, std::move(intent));
+  const Result<void> allowed = DFS_AWAIT(decision.make());
+  if (is_retryable(allowed.code())) co_return allowed;
+  if (!allowed || (by_version && !plain.lent)) co_return by_version;
+  const OpenKey question{call.name, {}, 0, true, true};
+  const Result<KeyView> named = DFS_AWAIT(plain.ask(question));
+  if (named.code() == Code::login_needed || is_retryable(named.code())) co_return named.error();
+  if (!named || !named->entry.latest) co_return by_version;
+  call.lent = plain.lent;
+  call.judged = plain.judged;
+  co_return Result<void>();
+}
 
 }  // namespace
 
@@ -168,8 +189,14 @@ Task<Result<void>> authorize(Call& call, std::string action, Intent intent) {
   if (intent.customer_cipher.empty() && action != "PutObject") {
     intent.customer_cipher = call.request.header(std::string(kKeyHeaders) + "algorithm");
   }
-  Decision decision(call, action, std::move(intent));
-  co_return DFS_AWAIT(decision.make());
+  Decision decision(call, action, intent);
+  const Result<void> made = DFS_AWAIT(decision.make());
+  const bool is_settled =
+      made ? call.lent || call.is_by_owner() : error_name(made.error()) != "AccessDenied";
+  if (is_settled || call.name.version.empty() ||
+      !is_among(action, "GetObject GetObjectAttributes GetObjectTagging"))
+    co_return made;
+  co_return DFS_AWAIT(authorize_latest(call, action, intent, made));
 }
 
 // Without the upload, the flow will fail or repeat an answer. Only the action counts then.

@@ -20,13 +20,14 @@ Task<Result<std::string>> read_request(std::shared_ptr<RequestBody> body, size_t
 }  // namespace
 
 Task<Result<void>> Call::identify(std::optional<Signed> signature) {
-  if (settings.ticket.empty()) co_return Result<void>();
+  if (settings.ticket.empty()) co_return request.take_share(party());
   claim = std::move(signature);
   signer.anonymous = !claim;
   if (claim) {
+    sessions.guest()->bus.speak_for(request.source);
     DFS_AWAIT_VALUE(signer, signers.identify(*claim, rules->names_groups()));
   }
-  co_return Result<void>();
+  co_return request.take_share(party());
 }
 
 bool Call::is_by_owner() const {
@@ -99,7 +100,7 @@ Task<Result<Element>> Call::read_xml(const char* root) {
     co_return fault("MaxMessageLengthExceeded", "XML has 4 MiB at most");
   const bool small = terms.size <= kParsedAtOnceBytes;
   const int64_t memory = memory_for_xml(terms.size);
-  if (!small) xml_memory = DFS_AWAIT(uploads.take(bus(), memory, memory));
+  if (!small) xml_memory = DFS_AWAIT(uploads.take(bus(), party(), memory, memory));
   const std::shared_ptr<Body> source = body(terms);
   DFS_AWAIT_VALUE(const Payload text, source->borrow(terms.size));
   if (small) co_return parse_xml(text.view(), root);

@@ -46,10 +46,14 @@ struct Call {
 
   // Finds the signer, if the gateway compares signatures.
   Task<Result<void>> identify(std::optional<Signed> signature);
+  std::string party() const { return signer.session->party_of(request); }
   bool is_by_owner() const;  // of the bucket; or by an administrator
   const std::shared_ptr<Session>& acting() const { return lent ? lent : signer.session; }
   Session& session() const { return *acting(); }
-  Client& client() const { return session().client; }
+  Client& client() const {
+    session().bus.speak_for(request.source);
+    return session().client;
+  }
   Bus& bus() const { return session().bus; }
   template <Request R>
   Task<Result<typename R::Reply>> ask(R message) const {

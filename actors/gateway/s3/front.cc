@@ -152,7 +152,9 @@ Front::Front(Bus& bus, Traffic& traffic, Knowledge& knowledge, Sessions& session
       heads_(heads),
       settings_(std::move(settings)),
       signers_(bus, knowledge.signers, sessions, settings_.ticket),
-      buckets_(bus, knowledge.buckets, sessions, settings_) {}
+      buckets_(bus, knowledge.buckets, sessions, settings_) {
+  sessions_.long_requests().use_key(settings_.ticket);
+}
 
 void Front::use(Settings settings) {
   settings_ = std::move(settings);
@@ -168,6 +170,24 @@ bool Front::answers_alone(const HttpRequest& request) const {
 Task<Result<void>> Front::await_settings() {
   if (has_stored_settings_) co_return Result<void>();
   co_return DFS_AWAIT(heads_->await_settings());
+}
+
+Task<Result<bool>> Front::must_encrypt(std::shared_ptr<Session> writer, std::string path) {
+  const std::string root = settings_.root == "/" ? "/" : settings_.root + "/";
+  const size_t end = path.find('/', root.size());
+  if (!path.starts_with(root) || end == path.npos) co_return false;
+  const GetBucket question{path.substr(0, end)};
+  if (question.invalid() != nullptr) co_return false;
+  if (!settings_.ticket.empty()) {
+    const Result<SharedRules> rules = DFS_AWAIT(buckets_.rules_of(question.bucket));
+    if (rules) co_return (*rules)->documents.contains(document::kEncryption);
+    if (is_retryable(rules.code())) co_return rules.error();
+  }
+  // The gateway has no good key of its own. The upload itself tells what is wrong with the path.
+  const Result<BucketView> bucket = DFS_AWAIT(ask_monitor(writer->client, question));
+  if (!bucket && bucket.code() != Code::not_found && bucket.code() != Code::denied)
+    co_return bucket.error();
+  co_return bucket && bucket->encrypts_by_default;
 }
 
 Call Front::call_for(HttpRequest& request) {
@@ -227,6 +247,7 @@ Task<Result<HttpResponse>> Front::serve(Call& call) {
   if (response.code() != Code::login_needed || settings_.ticket.empty()) co_return response;
   buckets_.forget(call.name.bucket);
   if (call.claim) {
+    call.sessions.guest()->bus.speak_for(call.request.source);
     signers_.forget(*call.claim);
     DFS_AWAIT_OK(signers_.identify(*call.claim));
   }

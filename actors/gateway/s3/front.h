@@ -31,6 +31,9 @@ class Front {
   // Whether the request needs nothing of what only the main actor has.
   bool answers_alone(const HttpRequest& request) const;
 
+  // For the uploads of other doors: whether the file is in a bucket with a default encryption.
+  Task<Result<bool>> must_encrypt(std::shared_ptr<Session> writer, std::string path);
+
   // For the OwnerDoor.
   const Settings& settings() const { return settings_; }
   const KnownBuckets& buckets() const { return buckets_; }

@@ -8,8 +8,6 @@ namespace dfs::gateway::s3 {
 
 // Metadata has the names of the headers that return it, and these.
 inline constexpr const char* kUploadMetadata = "upload";  // the id of the upload that made it
-// Of an encrypted upload or an empty encrypted object. They have no bytes that would tell.
-inline constexpr const char* kEncryptedMetadata = "encrypted";
 inline constexpr const char* kChecksumTypeHeader = "x-amz-checksum-type";
 inline constexpr const char* kAlgorithmHeader = "x-amz-checksum-algorithm";
 inline constexpr const char* kStorageClassHeader = "x-amz-storage-class";

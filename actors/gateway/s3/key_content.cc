@@ -62,8 +62,9 @@ Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const
 
 KeyContent::KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t known_from,
                        ByteRange range)
-    : WindowedContent(call.bus(), range, call.downloads),
+    : WindowedContent(call.bus(), range, call.downloads, call.signer.session->user),
       session_(call.acting()),
+      asker_(call.signer.session),
       name_(std::move(name)),
       key_(call.key),
       info_(opened.content.info),
@@ -92,6 +93,7 @@ Task<Result<SliceList>> KeyContent::ask(FileRange range) {
 
 // A window is one part of an object, so that it leaves as soon as its node has answered.
 Task<Result<uint64_t>> KeyContent::cut(ByteRange rest, uint64_t most) {
+  DFS_CO_CHECK(asker_->standing);
   const FileRange near{rest.offset, std::min(rest.length, kAskedSlicesBytes)};
   DFS_AWAIT_VALUE(const std::vector<SliceRun> runs, reader_.runs(near));
   const SliceRun& run = runs.front();

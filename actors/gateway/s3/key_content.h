@@ -33,6 +33,7 @@ class KeyContent : public WindowedContent {
   Task<Result<SliceList>> ask(FileRange range);
 
   const std::shared_ptr<Session> session_;
+  const std::shared_ptr<Session> asker_;  // another one, if the bucket lends its owner's rights
   KeyName name_;
   const CustomerKey key_;
   const InodeInfo info_;

@@ -86,6 +86,7 @@ Task<Result<Signer>> Signers::identify(const Signed& claim, bool by_groups) {
   Signer signer = known->signer;
   signer.chain.emplace(claim, known->signing_key);
   DFS_CO_VALUE(signer.session, sessions_.of_ticket(known->ticket));
+  if (known->may_change && !claim.session_token.empty()) signer.session->watched = true;
   co_return signer;
 }
 

@@ -27,6 +27,7 @@ Task<Result<KeyChanged>> send_put(const Call& call, PutKey put, ContentMark cont
 
 Task<Result<void>> commit_key(const Call& call, const Body& body, CommitFile stored, PutKey& put,
                               KeyChanged& changed) {
+  DFS_CO_CHECK(call.signer.session->standing);
   const BodySums& sums = body.sums();
   put.etag = call.key.etag_for(sums.md5);
   if (sums.algorithm != nullptr) {
@@ -48,22 +49,10 @@ std::string hinted_path(const PutKey& put) {
   return name.bucket + "/.rebuilt/" + put.upload + "/" + name.key + "/" + part_name(put.part);
 }
 
-// Stores the body, adds it and its sums to `put`, and sends that.
-Task<Result<KeyChanged>> store(const Call& call, std::shared_ptr<Body> body, PutKey& put) {
-  if (body->size() > kPutBytesMax && body->size() != Source::kUnknownSize) {
-    co_return fault("EntityTooLarge", "one request stores at most 5 GiB; use a multipart upload");
-  }
-  std::shared_ptr<Source> source = body;
-  std::shared_ptr<TransferMemory::Share> share;
-  TransferOptions options;
-  options.trace = call.bus().random();
-  if (body->size() <= kWholeBytesMax) {
-    DFS_AWAIT_VALUE(const Payload bytes, body->borrow(kWholeBytesMax));
-    source = std::make_shared<MemorySource>(std::string(bytes.view()));
-  } else {
-    share = DFS_AWAIT(take_upload_memory(call.uploads, call.bus()));
-    options.block_bytes = block_bytes_in(*share);
-  }
+// `source` has the bytes of the body.
+Task<Result<KeyChanged>> upload_key(const Call& call, std::shared_ptr<Body> body,
+                                    std::shared_ptr<Source> source, TransferOptions options,
+                                    PutKey& put) {
   KeyChanged changed;
   Upload upload(call.client().workbench(), source, put.name.path(), options);
   if (call.key) upload.use_customer_key(call.key.wrapping_key());
@@ -79,13 +68,43 @@ Task<Result<KeyChanged>> store(const Call& call, std::shared_ptr<Body> body, Put
     return commit_key(call, *body, std::move(stored), put, changed);
   };
   upload.make_key(hinted_path(put), commit, put.pool);
-  const Result<TransferReport> stored = DFS_AWAIT(upload.run());
-  if (stored) co_return changed;
+  DFS_AWAIT_OK(upload.run());
+  co_return changed;
+}
+
+// Stores the body, adds it and its sums to `put`, and sends that.
+Task<Result<KeyChanged>> store(const Call& call, std::shared_ptr<Body> body, PutKey& put) {
+  const bool is_stream = body->size() > kWholeBytesMax;
+  // With "Expect: 100-continue", the client then sends no large body in vain.
+  if (is_stream && put.part == 0) {
+    DFS_AWAIT_VALUE(const BucketView bucket, call.ask(GetBucket{put.name.bucket, put.name.key}));
+    put.predates_default = !bucket.encrypts_by_default;
+    put.encrypted = put.encrypted || (bucket.encrypts_by_default && !call.key);
+  }
+  if (body->size() > kPutBytesMax && body->size() != Source::kUnknownSize) {
+    co_return fault("EntityTooLarge", "one request stores at most 5 GiB; use a multipart upload");
+  }
+  std::shared_ptr<Source> source = body;
+  std::shared_ptr<TransferMemory::Share> share;
+  TransferOptions options;
+  options.trace = call.bus().random();
+  if (is_stream) {
+    share = DFS_AWAIT(take_upload_memory(call.uploads, call.bus(), call.party()));
+    options.block_bytes = block_bytes_in(*share);
+  } else {
+    DFS_AWAIT_VALUE(const Payload bytes, body->borrow(kWholeBytesMax));
+    source = std::make_shared<MemorySource>(std::string(bytes.view()));
+  }
+  const Result<KeyChanged> stored = DFS_AWAIT(upload_key(call, body, source, options, put));
   const bool is_plain =
       stored.code() == Code::unsupported && stored.error().has_reason(reason::kPool);
-  if (!is_plain || put.encrypted) co_return stored.error();
+  if (!is_plain || put.encrypted) co_return stored;
   call.buckets.forget(call.name.bucket);
-  co_return Error{Code::busy, "the bucket has just got a default encryption; try again"};
+  // Only heads of an earlier version refuse a stream.
+  if (is_stream)
+    co_return Error{Code::busy, "the bucket has just got a default encryption; try again"};
+  put.encrypted = true;
+  co_return DFS_AWAIT(upload_key(call, body, source, options, put));
 }
 
 // `algorithm`: the checksum that the content must get, or nullptr.
@@ -254,10 +273,6 @@ Task<Result<bool>> pool_encrypts(const Call& call) {
 }
 
 Reply store_body(const Call& call, std::shared_ptr<Body> body, PutKey put) {
-  // With "Expect: 100-continue", the client then sends no large body in vain.
-  if (body->size() > kWholeBytesMax && put.part == 0) {
-    DFS_AWAIT_OK(call.ask(GetBucket{put.name.bucket, put.name.key}));
-  }
   DFS_AWAIT_VALUE(KeyChanged changed, store(call, std::move(body), put));
   if (changed.entry.version == kNullVersion) changed.entry.version.clear();
   HttpResponse response = changed_response(changed, {200, {{"ETag", in_quotes(put.etag)}}});

@@ -232,7 +232,9 @@ Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Reques
                     sees_all ? bucket.documents : BucketDocuments(),
                     publicity_of(bucket.documents),
                     std::move(pool),
-                    heads && heads->level >= kServersLevel};
+                    heads && heads->level >= kServersLevel,
+                    false,
+                    bucket.encrypts()};
 }
 
 }  // namespace dfs

@@ -137,7 +137,13 @@ Result<KeyChanged> begin_upload(VersionedRows& rows, const BeginUpload& request)
   DFS_CHECK(make_uploads_directory(rows, bucket));
   const std::string id = id_of(rows, rows.index());
   DFS_VALUE(const auto made, make_dir(rows, MakeDir{uploads_path(bucket) + "/" + id, false, 0700}));
-  DFS_CHECK(set_metadata(rows, made.ino, {{kBegunMetadata, encode(request)}}));
+  // The gateway may not know the default yet.
+  BeginUpload begun = request;
+  if (by_default && rows.level() >= kFencingLevel) {
+    begun.metadata.emplace(kEncryptedMetadata, "yes");
+    if (const char* why = begun.invalid()) return error_at(Code::invalid, why, name.path());
+  }
+  DFS_CHECK(set_metadata(rows, made.ino, {{kBegunMetadata, encode(begun)}}));
   return KeyChanged{{.key = name.key, .version = id}, encrypted, rows.receipt()};
 }
 

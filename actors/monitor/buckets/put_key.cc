@@ -117,7 +117,13 @@ class KeyPut {
 
   bool has_customer_key() const { return !key_check_.bytes.empty(); }
   bool must_encrypt() const {
-    return !has_customer_key() && (request_.encrypted || bucket_.encrypts());
+    return !has_customer_key() &&
+           (request_.encrypted || (bucket_.encrypts() && !predates_default()));
+  }
+  bool predates_default() const {
+    if (rows_.level() < kFencingLevel) return false;
+    if (!upload_) return request_.predates_default;
+    return !upload_->begun.encrypted && !upload_->begun.metadata.contains(kEncryptedMetadata);
   }
 
   const char* kind_of_event() const {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/jobs/sweep.h"
-#include "actors/monitor/rows/fair_share.h"
+#include "messages/fair_share.h"
 
 namespace dfs {
 

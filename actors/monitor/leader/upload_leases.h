@@ -4,8 +4,8 @@
 #include <unordered_map>
 
 #include "actors/common/leases.h"
-#include "actors/monitor/rows/fair_share.h"
 #include "messages/cluster/requester.h"
+#include "messages/fair_share.h"
 #include "messages/ids.h"
 
 namespace dfs {

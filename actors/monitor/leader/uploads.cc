@@ -82,7 +82,9 @@ bool UploadKeeper::must_wait(const PlanFile& request) const {
 void UploadKeeper::plan(const Envelope& envelope, const PlanFile& request, const Requester& who) {
   regrouping_.hurry();
   if (!must_wait(request)) return plan_now(envelope, request, who);
-  if (waiting_plans_.size() >= kWaitingPlansMax) {
+  const auto own = std::ranges::count_if(
+      waiting_plans_, [&](const WaitingPlan& each) { return each.who.uid == who.uid; });
+  if (!has_fair_share(static_cast<uint64_t>(own), waiting_plans_.size(), kWaitingPlansMax)) {
     return head_.service.refuse(
         envelope, Error{Code::busy, "too many uploads begin at once; try again", {}, 100});
   }

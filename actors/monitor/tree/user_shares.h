@@ -1,8 +1,8 @@
-// Keeps one user from taking all rows of a kind that the cluster limits (rows/fair_share.h).
+// Keeps one user from taking all rows of a kind that the cluster limits (messages/fair_share.h).
 #pragma once
 
-#include "actors/monitor/rows/fair_share.h"
 #include "actors/monitor/tree/versioned_rows.h"
+#include "messages/fair_share.h"
 #include "messages/raft.h"
 
 namespace dfs {
