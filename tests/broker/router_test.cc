@@ -262,6 +262,20 @@ TEST_CASE("what is remembered of requests is bounded, in number and in time") {
   CHECK(sent.envelope.header.request == 2);
 }
 
+TEST_CASE("shares: one connection leaves room for the requests of others") {
+  RouterSettings settings;
+  settings.passed_max = 16;
+  Front front(settings);
+  front.announce("monitor", "monitor/1", "peer/m1", 4);
+  for (uint64_t id = 1; id <= 16; ++id) {
+    front.bus.take_sent();
+    front.say(Front::request("monitor", id), "client/1", "peer/client");
+  }
+  CHECK(front.only_error().code == Code::busy);
+  front.say(Front::request("monitor", 17), "client/2", "peer/other");
+  CHECK(front.only().link == "peer/m1");
+}
+
 TEST_CASE("the broker answers Ping itself, and what it does not know with unsupported") {
   Front front;
   for (const char* to : {"", "broker", "broker/1"}) {

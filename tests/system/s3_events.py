@@ -129,6 +129,7 @@ def check_listeners(scene):
         check_equal(list(events), [], "the events after the end of the right")
     more = [listen(owner) for _ in range(31)]
     listen(owner, wanted="503 SlowDown")
+    more.append(listen(s3_of(scene.eva)))
     owner.put("/box/for all")
     check_equal({next(events) for events in more}, {"s3:ObjectCreated:Put for all"}, "their events")
 

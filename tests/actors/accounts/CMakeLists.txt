@@ -1,6 +1,7 @@
 dfs_test_suite(accounts
   access_keys_test.cc
   following_test.cc
+  log_in_shares_test.cc
   password_forms_test.cc
   people_test.cc
   relayed_log_ins_test.cc

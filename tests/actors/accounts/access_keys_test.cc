@@ -6,6 +6,7 @@
 
 #include "actors/accounts/machine/operations.h"
 #include "messages/crypto/hashes.h"
+#include "messages/doors/prolonged.h"
 #include "tests/actors/lock/test_lock.h"
 
 namespace dfs {
@@ -102,6 +103,29 @@ TEST_SUITE("accounts") {
     bus.advance(1s);
     CHECK(key_ticket("narrow") == opened->ticket.bytes);
     CHECK(ask(RenewTicket{}, opened->ticket.bytes).code() == Code::denied);
+  }
+
+  TEST_CASE_FIXTURE(KeyBench, "a prolonged ticket outlives its key, but not its user") {
+    AddAccessKey brief = named("brief");
+    brief.lasts_ms = 20'000;
+    add(brief, ada);
+    const std::string first = key_ticket("brief");
+    const ProlongTicket request{"door:secret:of the door"};
+    CHECK(ask(ProlongTicket{"door:a guess"}, first).code() == Code::denied);
+    CHECK(ask(request, first)->ticket.bytes.empty());
+    std::string ticket = first;
+    for (int i = 0; i < 20; ++i) {
+      bus.advance(15s);
+      ticket = ask(request, ticket)->ticket.bytes;
+    }
+    CHECK(judge_ticket(ticket) == "good");
+    CHECK(ask(request, first).code() == Code::login_needed);
+    CHECK(judge(signed_by("brief")) != "good");
+    ChangeUser locking;
+    locking.user = "ada";
+    locking.set_locked = locking.locked = true;
+    REQUIRE(ask(locking, root).ok());
+    CHECK(ask(request, ticket).code() == Code::login_needed);
   }
 
   TEST_CASE_FIXTURE(KeyBench, "a second access key of one name is refused, and leaves nothing") {

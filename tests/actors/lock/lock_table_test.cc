@@ -362,6 +362,20 @@ TEST_CASE("all that wait together are bounded") {
   CHECK(bench.write("c", "/z").ok());
 }
 
+TEST_CASE("shares: a user gets three quarters of the waits for locks") {
+  LockLimits limits;
+  limits.waiting = 8;
+  LockBench bench(limits);
+  REQUIRE(bench.write("a", "/x").ok());
+  const auto waits = [&bench](const std::string& user, int number) {
+    TakeLock take = bench.request(user + std::to_string(number), "/x", LockMode::exclusive);
+    take.user = user;
+    return bench.locks.check_room_now(take).ok() && bench.take(take).ok();
+  };
+  for (int i = 0; i < 8; ++i) CHECK(waits("eve", i) == (i < 6));
+  CHECK(waits("ada", 0));
+}
+
 TEST_CASE("a subtree with too many locks below is not locked") {
   LockLimits limits;
   limits.below = 2;

@@ -259,6 +259,8 @@ TEST_CASE("batches: their changes, their paths and the streams have limits") {
     const MountId own = machine.open_session();
     for (size_t i = 0; i < kUserStreamsMax; ++i) REQUIRE(machine.ask(CommitChanges{{own}}).ok());
     CHECK(machine.ask(CommitChanges{{own}}).code() == Code::too_large);
+    machine.act_as(1001);
+    CHECK(machine.ask(CommitChanges{{machine.open_session()}}).ok());
   }
   SUBCASE("streams") {
     Batch others;

@@ -46,7 +46,48 @@ class HeldWindows : public WindowedContent {
   TaskScope scope_;
 };
 
+using HeldShares = std::vector<std::shared_ptr<TransferMemory::Share>>;
+
+Task<void> hold_share(Task<HeldShares::value_type> taking, HeldShares* held) {
+  const HeldShares::value_type share = DFS_AWAIT(std::move(taking));
+  held->push_back(share);
+}
+
 TEST_SUITE("gateway") {
+  TEST_CASE("shares: uploads do not wait for those of another user, and the reserve has an end") {
+    FakeBus bus;
+    TransferMemory memory(104 << 20);
+    HeldShares held;
+    TaskScope scope;
+    const auto begun_of = [&](const std::string& user, int uploads) {
+      const size_t before = held.size();
+      for (int i = 0; i < uploads; ++i)
+        scope.spawn(hold_share(take_upload_memory(memory, bus, user), &held));
+      return held.size() - before;
+    };
+    CHECK(begun_of("ada", 20) < 20);
+    bus.advance(TransferMemory::kPatience);
+    CHECK(held.size() == 20);
+    CHECK(begun_of("bob", 20) == 5);
+    size_t served = 0;
+    for (int user = 0; user < 30; ++user) served += begun_of(std::to_string(user), 1);
+    CHECK(served == 16);
+  }
+
+  TEST_CASE("shares: a download does not wait for the windows of another user") {
+    FakeBus bus;
+    AllDownloads all(0);
+    Downloads downloads(all);
+    const Downloads::UnderWay counted(downloads);
+    HeldShares of_ada, of_bob;
+    TaskScope scope;
+    for (int i = 0; i < 20; ++i)
+      scope.spawn(hold_share(downloads.take_memory(bus, "ada", kPartBytes), &of_ada));
+    scope.spawn(hold_share(downloads.take_memory(bus, "bob", kPartBytes), &of_bob));
+    CHECK(of_ada.size() == Downloads::kWindowsBytes / kPartBytes);
+    CHECK(of_bob.size() == 1);
+  }
+
   TEST_CASE("the blocks of an upload fit its memory, and have whole rows if they can") {
     TransferMemory memory(0);
     for (const auto& [share, block] : {std::pair(5, 1), {11, 3}, {14, 4}, {25, 4}, {26, 8}}) {

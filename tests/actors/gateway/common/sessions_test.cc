@@ -2,7 +2,9 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/gateway/dav/lock_table.h"
 #include "messages/crypto/ticket_text.h"
+#include "messages/doors/prolonged.h"
 #include "messages/ticket.h"
 #include "tests/broker/fake_bus.h"
 
@@ -28,6 +30,16 @@ Task<void> look(std::shared_ptr<Session> session, bool* answered) {
   Task<Result<InodeInfo>> asking = session->client.stat("/a");
   [[maybe_unused]] const Result<InodeInfo> info = co_await asking;
   *answered = true;
+}
+
+std::string numbered_ticket(const std::string& user, int64_t number) {
+  return ticket_text(ticket_for(user, kNoEndMs - 1 - number).ticket.bytes);
+}
+
+template <class Value>
+Task<void> note_code_of(Task<Result<Value>> work, std::vector<Code>* codes) {
+  const Result<Value> outcome = DFS_AWAIT(std::move(work));
+  codes->push_back(outcome.code());
 }
 
 }  // namespace
@@ -99,6 +111,100 @@ TEST_SUITE("gateway") {
     CHECK(main.size() == Sessions::kSessionsMax);
     bus.advance(std::chrono::minutes(2));
     CHECK(main.size() == Sessions::kSessionsMax - 1);
+  }
+
+  TEST_CASE("shares: the idle sessions of many keys give way, and a log-in stays") {
+    FakeBus bus;
+    const auto roll = std::make_shared<SessionRoll>();
+    Sessions main(bus, false, roll), worker(bus, false, roll);
+    const std::weak_ptr<Session> browser =
+        worker.of_cookie(*worker.begin(ticket_for("bob", kNoEndMs)));
+    const std::weak_ptr<Session> oldest = *worker.of_ticket(numbered_ticket("ada", 0));
+    for (int key = 1; key <= 11'000; ++key) {
+      REQUIRE(worker.of_ticket(numbered_ticket("ada", key)));
+      if (key % 1000 == 0) bus.advance(std::chrono::milliseconds(100));
+    }
+    CHECK(oldest.expired());
+    CHECK_FALSE(browser.expired());
+    CHECK(main.of_ticket(numbered_ticket("bob", 0)));
+    CHECK(worker.of_ticket(numbered_ticket("ada", 0)));
+  }
+
+  TEST_CASE("shares: a user gets three quarters of the sessions in use") {
+    FakeBus bus;
+    Sessions sessions(bus);
+    std::vector<std::shared_ptr<Session>> used;
+    while (const auto next = sessions.of_ticket(numbered_ticket("ada", std::ssize(used))))
+      used.push_back(*next);
+    bus.advance(std::chrono::seconds(6));
+    CHECK(sessions.size() == Sessions::kSessionsMax / 4 * 3);
+    CHECK(sessions.of_ticket(numbered_ticket("bob", 0)));
+  }
+
+  TEST_CASE("shares: the addresses of past log-ins give way") {
+    FakeBus bus;
+    Sessions sessions(bus);
+    std::vector<Code> codes;
+    TaskScope scope;
+    const LogIn request{"ada", Blob{"a password"}};
+    for (size_t i = 0; i <= Sessions::kStrangersMax; ++i) {
+      const std::string source = "10.0." + std::to_string(i / 256) + "." + std::to_string(i % 256);
+      scope.spawn(note_code_of(sessions.log_in(source, request), &codes));
+      scope.clear();
+    }
+    bus.advance(std::chrono::milliseconds(100));
+    bus.take_sent();
+    scope.spawn(note_code_of(sessions.log_in("10.1.0.1", request), &codes));
+    sessions.receive(FakeBus::answer(bus.take_sent().at(0), ticket_for("ada", kNoEndMs)));
+    CHECK(codes == std::vector{Code::busy, Code::ok});
+  }
+
+  TEST_CASE("shares: a user gets three quarters of the locks of WebDAV") {
+    FakeBus bus;
+    Sessions sessions(bus);
+    dav::LockTable table(bus, 8);
+    std::vector<Code> codes;
+    TaskScope scope;
+    const auto take = [&](const char* user, const std::string& path) {
+      const auto lock = std::make_shared<dav::ActiveLock>();
+      lock->session = *sessions.of_ticket(numbered_ticket(user, 0));
+      lock->root = lock->path = path;
+      lock->ends = Instant::max();
+      scope.spawn(note_code_of(table.take(lock, dav::Resource{path}), &codes));
+    };
+    for (int i = 0; i < 8; ++i) take("ada", "/" + std::to_string(i));
+    bus.take_sent();
+    take("bob", "/b");
+    LockReply granted;
+    granted.lock = granted.fence = 1;
+    granted.state = LockState::granted;
+    granted.lease_ms = 10'000;
+    sessions.receive(FakeBus::answer(bus.take_sent().at(0), granted));
+    CHECK(codes == std::vector{Code::busy, Code::busy, Code::ok});
+  }
+
+  TEST_CASE("only a request under way gets a prolonged ticket") {
+    FakeBus bus;
+    Sessions sessions(bus);
+    sessions.long_requests().use_key("door:secret");
+    const auto questions_within = [&](int seconds) {
+      bus.advance(std::chrono::seconds(seconds));
+      auto sent = bus.take_sent();
+      std::erase_if(
+          sent, [](const auto& each) { return each.envelope.header.type != ProlongTicket::kType; });
+      return sent;
+    };
+    const std::string text = ticket_text(ticket_for("ada", bus.wall_ms() + 30'000).ticket.bytes);
+    std::shared_ptr<Session> under_way = *sessions.of_ticket(text);
+    CHECK(questions_within(10).empty());
+    for (int second = 0; second < 30; ++second) {
+      const auto asked = questions_within(1);
+      CHECK((asked.at(0).envelope.header.ticket == "longer") == (second > 0));
+      sessions.receive(FakeBus::answer(asked.at(0), ProlongedTicket{{"longer"}}));
+    }
+    CHECK(sessions.of_ticket(text).code() == Code::login_needed);
+    under_way.reset();
+    CHECK(questions_within(10).empty());
   }
 
   TEST_CASE("an answer goes to the session that asked") {

@@ -63,6 +63,25 @@ TEST_SUITE("gateway") {
     CHECK(open.port.overload().empty());
   }
 
+  TEST_CASE("shares: a full port ends idle connections, and busy ones only after their answer") {
+    OpenPort open;
+    for (int i = 0; i < 5; ++i) open.connect_one();
+    for (int i = 0; i < 5; ++i)
+      CHECK(open.connections[i]->occupant()->begin_request("ada") == (i < 4));
+    CHECK_FALSE(open.connections[0]->occupant()->gives_way());
+    open.connect_one();
+    CHECK(open.connections[0]->occupant()->gives_way());
+    open.bus.advance(Occupancy::kIdleMax);
+    open.watching.serve(60'000);
+    char byte = 0;
+    CHECK(recv(open.clients[4], &byte, 1, 0) == 0);
+    CHECK(recv(open.clients[0], &byte, 1, MSG_DONTWAIT) == -1);
+    open.connections[4].reset();
+    open.bus.advance(HttpPort::kFullPause);
+    open.watching.serve(60'000);
+    CHECK(open.connections.at(5)->occupant()->begin_request("bob"));
+  }
+
   TEST_CASE("a second gateway cannot share a port") {
     OpenPort open;
     HttpPort second(open.bus, open.watching, open.traffic, 1, 1, nullptr);

@@ -1,9 +1,11 @@
 // No user uses up a limit of the whole cluster.
-#include "actors/monitor/rows/fair_share.h"
+#include "messages/fair_share.h"
 
+#include "actors/monitor/history/forgetting.h"
 #include "actors/monitor/leader/upload_leases.h"
 #include "messages/doors/mounts.h"
 #include "messages/snapshots.h"
+#include "tests/actors/monitor/guarded_monitor.h"
 #include "tests/actors/monitor/past_walk.h"
 
 namespace dfs {
@@ -37,9 +39,59 @@ struct SharingMachine : Past {
   }
 };
 
+// Ada sends requests while the log stands still, until one is refused. Then Bob sends his.
+template <Request R>
+void check_queue_has_room_for_bob(const R& request) {
+  GuardedMonitor test;
+  test.open_root();
+  test.join_nodes(3);
+  test.bus.run_mode = FakeBus::RunMode::queued;
+  test.as_ada();
+  Code code = Code::ok;
+  for (int i = 0; i < 20'000 && code != Code::busy; ++i) {
+    test.tell(request);
+    code = test.take_reply<R>().code();
+  }
+  REQUIRE(code == Code::busy);
+  CHECK(test.code(Stat{"/"}) == (R::kType == Type::MakeDir ? Code::busy : Code::ok));
+  CHECK(test.as_bob().code(Stat{"/"}) == Code::ok);
+  test.tell(request);
+  test.bus.run_mode = FakeBus::RunMode::immediate;
+  while (!test.bus.jobs.empty()) test.bus.run_job();
+  test.bus.advance(1s);
+  CHECK(test.take_reply<R>().code() == Code::ok);
+}
+
 }  // namespace
 
 TEST_SUITE("monitor") {
+  TEST_CASE("shares: a user leaves room among the changes and reads that wait") {
+    check_queue_has_room_for_bob(MakeDir{"/d", true, 0777});
+  }
+
+  TEST_CASE("shares: a user leaves room among the plans that wait") {
+    PlanFile plan;
+    plan.path = "/f";
+    plan.size = 1;
+    check_queue_has_room_for_bob(plan);
+  }
+
+  TEST_CASE("shares: a user gets three quarters of the trees that are being forgotten") {
+    SharingMachine machine;
+    ForgettingRow row;
+    row.uid = 1001;
+    Batch begun;
+    for (uint64_t i = 0; i < 75; ++i)
+      begun.put(keys::with_u64(keys::kForgetting, 1'000'000 + i), encode_row(row));
+    REQUIRE(machine.table->write(begun, Durability::later).ok());
+    for (const uint32_t uid : {1001, 1002}) {
+      machine.who = user(uid);
+      const std::string path = "/all/" + std::to_string(uid);
+      REQUIRE(machine.make_dir(path).ok());
+      CHECK(machine.ask(ForgetHistory{path}).code() == (uid == 1001 ? Code::busy : Code::ok));
+    }
+  }
+
   TEST_CASE("shares: a user gets three quarters of the snapshots that are left") {
     SharingMachine machine;
     constexpr size_t kLeft = 40;
