@@ -1,11 +1,29 @@
 #include "cli/command.h"
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 
 #include "cli/commands.h"
 #include "cli/parsing/arguments.h"
 
 namespace dfs::cli {
+
+namespace {
+
+// Without one of these, a command gives more rights or reaches further. So an unset variable of a
+// script must not count as a missing option.
+constexpr std::string_view kNarrowingOptions[] = {
+    "--below", "--bytes",      "--expires", "--files", "--fingerprint", "--id",
+    "--lasts", "--older-than", "--policy",  "--set",   "--user",        "--uses"};
+
+Option filled_if_narrowing(const std::string& name, CLI::Option* option) {
+  if (std::ranges::count(kNarrowingOptions, std::string_view(name)) == 0) return Option(option);
+  return Option(option).check([](const std::string& text) {
+    return std::string(text.empty() ? "it is empty; give it a value, or leave it out" : "");
+  });
+}
+
+}  // namespace
 
 Option Option::required() {
   return Option(option_->required());
@@ -88,7 +106,7 @@ void Command::runs(std::function<int(Context&)> run) {
 
 Option Command::option(const std::string& name, std::string& value, const std::string& help) {
   const auto take = [&value](const std::string& text) { value = unshielded(text); };
-  return Option(parser_->add_option_function<std::string>(name, take, help));
+  return filled_if_narrowing(name, parser_->add_option_function<std::string>(name, take, help));
 }
 Option Command::option(const std::string& name, std::vector<std::string>& values,
                        const std::string& help) {
@@ -105,7 +123,7 @@ Option Command::option(const std::string& name, std::vector<Number>& values,
 }
 template <std::unsigned_integral Number>
 Option Command::option(const std::string& name, Number& value, const std::string& help) {
-  return Option(parser_->add_option(name, value, help));
+  return filled_if_narrowing(name, parser_->add_option(name, value, help));
 }
 template Option Command::option(const std::string&, std::vector<uint32_t>&, const std::string&);
 template Option Command::option(const std::string&, std::vector<uint64_t>&, const std::string&);

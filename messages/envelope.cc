@@ -4,6 +4,15 @@
 
 namespace dfs {
 
+namespace {
+
+bool is_plain_address(const std::string& text) {
+  return text.size() <= kSourceBytesMax &&
+         text.find_first_not_of("0123456789abcdef.:") == text.npos;
+}
+
+}  // namespace
+
 std::string encode_header(const Header& header) {
   std::string out;
   out.reserve(96);
@@ -11,6 +20,7 @@ std::string encode_header(const Header& header) {
   uint32_t elements = header.incarnation != 0 ? 10 : header.source.empty() ? 8 : 9;
   if (header.known_heads != 0) elements = 11;
   if (!header.cluster.empty()) elements = 12;
+  if (!header.client.empty()) elements = 13;
   writer.array(elements);
   writer.uint(header.version);
   writer.uint(static_cast<uint64_t>(header.type));
@@ -24,6 +34,7 @@ std::string encode_header(const Header& header) {
   if (elements > 9) writer.uint(header.incarnation);
   if (elements > 10) writer.uint(header.known_heads);
   if (elements > 11) writer.str(header.cluster);
+  if (elements > 12) writer.str(header.client);
   return out;
 }
 
@@ -53,6 +64,8 @@ Result<Header> decode_header(std::string_view bytes) {
   if (root.size() > 10 && !read_value(root.at(10), header.known_heads)) header.known_heads = 0;
   const bool names_cluster = header.known_heads != 0 && root.size() > 11;
   if (names_cluster && !read_value(root.at(11), header.cluster)) header.cluster.clear();
+  if (root.size() > 12 && !read_value(root.at(12), header.client)) header.client.clear();
+  if (!is_plain_address(header.client)) header.client.clear();
   if (!good) return R(Code::malformed, "an element of the header has the wrong type");
   if (header.from.size() > kAddressBytesMax || header.to.size() > kAddressBytesMax) {
     return R(Code::too_large, "an address in the header is over 255 bytes");

@@ -15,8 +15,8 @@ namespace dfs {
 using Link = std::string;
 
 // On the wire: msgpack array [version, type, request, trace, deadline_ms, from, to, ticket,
-// source, incarnation, known_heads, cluster], the last four only when they are needed. Later
-// versions may append elements; a reader ignores what it does not know.
+// source, incarnation, known_heads, cluster, client], the last five only when they are needed.
+// Later versions may append elements; a reader ignores what it does not know.
 struct Header {
   uint8_t version = kProtocolVersion;
   Type type = Type::None;
@@ -36,6 +36,8 @@ struct Header {
   // news.
   uint64_t known_heads = 0;
   std::string cluster = {};  // of a request: a head of another cluster must refuse it
+  // Of a gateway's request: the IP address of whom it serves, for the audit. Nothing proves it.
+  std::string client = {};
 
   bool operator==(const Header&) const = default;
 };

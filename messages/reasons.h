@@ -35,6 +35,11 @@ inline constexpr auto kRights = "rights";  // the mode or the access list forbid
 inline constexpr auto kLock = "lock";      // the lock belongs to another owner
 inline constexpr auto kFence = "fence";    // the proof of the lock is not valid
 
+// The second factor (`denied`). The password was right.
+inline constexpr auto kCodeNeeded = "code-needed";      // the request has no code
+inline constexpr auto kCode = "code";                   // the code is wrong or used
+inline constexpr auto kFactorNeeded = "factor-needed";  // this administrator must add a factor
+
 // Log-ins by LDAP and OpenID Connect (`denied`).
 inline constexpr auto kProviderAway = "provider-away";  // the heads cannot ask the server
 inline constexpr auto kAnswer = "answer";      // the provider's answer is forged, used or too old

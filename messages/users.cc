@@ -112,10 +112,12 @@ const char* SignUp::invalid() const {
 
 // A password that could not have been set is a wrong one, and is told so like any other.
 const char* LogIn::invalid() const {
+  if (code.size() > kFactorCodeBytesMax) return "the code is longer than 64 bytes";
   return bad_log_in(user, password.bytes);
 }
 
 const char* ChangePassword::invalid() const {
+  if (code.size() > kFactorCodeBytesMax) return "the code is longer than 64 bytes";
   if (old_password.bytes.size() > kPasswordBytesMax) {
     return "the old password is longer than 1024 bytes";
   }

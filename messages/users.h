@@ -38,6 +38,7 @@ inline constexpr const char* kAdminName = "admin";  // of the first administrato
 inline constexpr size_t kUserBytesMax = 64;
 inline constexpr size_t kPasswordBytesMin = 8;
 inline constexpr size_t kPasswordBytesMax = 1024;
+inline constexpr size_t kFactorCodeBytesMax = 64;
 inline constexpr size_t kUsersMax = 100'000;
 
 // Where a user logs in who has no password here.
@@ -110,9 +111,11 @@ struct SignUp {
 struct LogIn {
   std::string user;
   Blob password;
+  std::string code = {};  // of the second factor, or for recovery; reasons.h has its refusals
   using Reply = TicketReply;
   const char* invalid() const;
-  DFS_MESSAGE(LogIn, user, password)
+  static constexpr size_t kFieldsWrittenAlways = 2;
+  DFS_MESSAGE(LogIn, user, password, code)
 };
 // The session of the request's ticket goes on. `login_needed` when it has ended, when the user is
 // locked or gone, or when the ticket expired.
@@ -133,9 +136,11 @@ struct LogOut {
 struct ChangePassword {
   Blob old_password;
   Blob new_password;
+  std::string code = {};  // as in LogIn; the log-in with a first password needs no further one
   using Reply = TicketReply;
   const char* invalid() const;
-  DFS_MESSAGE(ChangePassword, old_password, new_password)
+  static constexpr size_t kFieldsWrittenAlways = 2;
+  DFS_MESSAGE(ChangePassword, old_password, new_password, code)
 };
 
 // The heads remember replies in their table. So a new field here would change its hash.
@@ -239,11 +244,13 @@ struct OutsideUser {
   DFS_FIELDS(user, id, name, uid, left)
 };
 struct UserList {
-  std::vector<UserView> users;            // by name
-  bool more = false;                      // ask again with `after` = the last name
-  bool sign_up = false;                   // open
-  std::vector<OutsideUser> outside = {};  // for those of `users` who have a source
-  DFS_MESSAGE(UserList, users, more, sign_up, outside)
+  std::vector<UserView> users;                // by name
+  bool more = false;                          // ask again with `after` = the last name
+  bool sign_up = false;                       // open
+  std::vector<OutsideUser> outside = {};      // for those of `users` who have a source
+  std::vector<std::string> with_factor = {};  // those of `users` who have a second factor
+  bool demands_factor = false;                // of local administrators
+  DFS_MESSAGE(UserList, users, more, sign_up, outside, with_factor, demands_factor)
 };
 // Whoever is no administrator is told of themselves alone.
 struct ListUsers {

@@ -2,7 +2,9 @@ add_compile_options(${DFS_COLD})
 
 # What is replicated.
 dfs_library(dfs_account_machine
+  machine/factor_machine.cc
   machine/renumber_machine.cc
+  machine/role_stamps.cc
   machine/rows.cc
   machine/sessions_machine.cc
   machine/sessions_reads.cc
@@ -20,6 +22,7 @@ dfs_library(dfs_account_machine
   teams/records.cc)
 target_link_libraries(dfs_account_machine PUBLIC dfs_cipher dfs_messages dfs_replica dfs_ticket)
 
+pkg_check_modules(FACTOR REQUIRED IMPORTED_TARGET liboath libqrencode)
 dfs_library(dfs_accounts
   access_key_desk.cc
   account_part.cc
@@ -28,18 +31,23 @@ dfs_library(dfs_accounts
   directory_follower.cc
   endings.cc
   export_desk.cc
+  factor_desk.cc
   founder.cc
   granter.cc
   group_desk.cc
   outside/name_forms.cc
   outside/questions.cc
+  outside/web_tokens.cc
   outside_desk.cc
+  own_roles.cc
   password_checks.cc
   passwords/log_in_limits.cc
+  passwords/one_time_codes.cc
   passwords/password_forms.cc
   passwords/password_queue.cc
   passwords/relayed_log_ins.cc
   passwords/throttle.cc
+  prolong_desk.cc
   reset_desk.cc
   role_desk.cc
   session_desk.cc
@@ -49,7 +57,8 @@ dfs_library(dfs_accounts
   ticket_desk.cc
   tidier.cc
   user_desk.cc)
-target_link_libraries(dfs_accounts PUBLIC dfs_account_machine dfs_bus PRIVATE unistring)
+target_link_libraries(dfs_accounts PUBLIC dfs_account_machine dfs_bus
+  PRIVATE unistring PkgConfig::FACTOR)
 
 pkg_check_modules(CURL REQUIRED libcurl)  # only its headers; ../common/libcurl.h loads it
 dfs_library(dfs_web_request

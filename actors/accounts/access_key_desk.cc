@@ -51,6 +51,11 @@ class AccessKeys {
     DFS_VALUE(const TemporaryTerms terms, terms_in(request));
     DFS_VALUE(const KnownKey key, key_with(terms));
     DFS_VALUE(Blob signing_key, check_signature(request, key.secret, "s3"));
+    const Result<void> anchored = host_.check_anchor(key.number, key.session.below);
+    if (anchored.code() == Code::login_needed) {
+      return refusal(reason::kAccessKey, anchored.error().text);
+    }
+    DFS_CHECK(anchored);
     const bool may_change = !key.session.policy.empty() || !terms.role.empty();
     if (may_change && !request.obeys_policies) {
       return refusal(reason::kAccessKey, "this key needs a newer version on the gateway");

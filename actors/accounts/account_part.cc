@@ -1,6 +1,7 @@
 #include "actors/accounts/account_part.h"
 
 #include "actors/accounts/machine/operations.h"
+#include "messages/doors/relayed.h"
 #include "messages/pod_users.h"
 
 namespace dfs::lock {
@@ -34,6 +35,11 @@ void AccountPart::command_failed(const char* name, const Error& error) const {
 }
 
 std::string source_of(const Header& header) {
+  const std::string client = header.client.empty() ? relayed_client(header.from) : header.client;
+  return client.empty() ? peer_of(header) : client + " via " + peer_of(header);
+}
+
+std::string peer_of(const Header& header) {
   return header.source.empty() ? header.from : header.source;
 }
 

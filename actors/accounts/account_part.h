@@ -44,7 +44,9 @@ class AccountPart {
   const bool& stopping_;
 };
 
-// Where a request came from, as far as is known.
+// The machine that sent a request, as far as is known. No sender can choose it.
+std::string peer_of(const Header& header);
+// For the audit: the same, or "CLIENT via GATEWAY".
 std::string source_of(const Header& header);
 
 // Returns whether the request is one of Requests. Then `desk` gets it, or it is refused because it

@@ -21,7 +21,9 @@ Accounts::Accounts(Service& service, Bus& bus, Replica& replica, Table& table,
       sessions_(context_, audit_, tickets_, passwords_, granter_, follower_, outside_),
       access_keys_(context_, host, audit_, tickets_, granter_, follower_),
       roles_(context_, audit_, access_keys_),
-      shares_(context_, tickets_, passwords_, granter_, follower_) {}
+      shares_(context_, host, tickets_, passwords_, granter_, follower_),
+      own_roles_(context_),
+      factors_(context_, tickets_, passwords_, granter_) {}
 
 void Accounts::lead() {
   forget_reign();
@@ -30,6 +32,7 @@ void Accounts::lead() {
 
 void Accounts::begin_upkeep() {
   tidier_.tidy();
+  own_roles_.note();
   follow_directory();
 }
 
@@ -49,6 +52,7 @@ void Accounts::forget_reign() {
   founder_.reset();
   tidier_.reset();
   follower_.reset();
+  own_roles_.reset();
 }
 
 void Accounts::stop() {
@@ -64,12 +68,13 @@ bool Accounts::receive(const Envelope& envelope) {
   return sessions_.receive(envelope) || access_keys_.receive(envelope) ||
          shares_.receive(envelope) || users_.receive(envelope) || groups_.receive(envelope) ||
          tickets_.receive(envelope) || outside_.receive(envelope) || exports_.receive(envelope) ||
-         resets_.receive(envelope) || roles_.receive(envelope) ||
+         resets_.receive(envelope) || own_roles_.holds_back(envelope) || roles_.receive(envelope) ||
+         prolongs_.receive(envelope) || factors_.receive(envelope) ||
          serve_if_among<NoteCertificate>(context_.service, *this, envelope);
 }
 
 void Accounts::on(const Envelope& envelope, const NoteCertificate& request) {
-  endings_.note_certificate(source_of(envelope.header), request, context_.bus.now());
+  endings_.note_certificate(peer_of(envelope.header), request, context_.bus.now());
   context_.service.answer_with(envelope, Result<CertificateNoted>(CertificateNoted()));
 }
 

@@ -8,8 +8,11 @@
 #include "actors/accounts/access_key_desk.h"
 #include "actors/accounts/endings.h"
 #include "actors/accounts/export_desk.h"
+#include "actors/accounts/factor_desk.h"
 #include "actors/accounts/founder.h"
 #include "actors/accounts/group_desk.h"
+#include "actors/accounts/own_roles.h"
+#include "actors/accounts/prolong_desk.h"
 #include "actors/accounts/reset_desk.h"
 #include "actors/accounts/role_desk.h"
 #include "actors/accounts/session_desk.h"
@@ -78,7 +81,10 @@ class Accounts {
   SessionDesk sessions_;
   AccessKeyDesk access_keys_;
   RoleDesk roles_;
+  ProlongDesk prolongs_{context_, tickets_, access_keys_};
   ShareDesk shares_;
+  OwnRoles own_roles_;
+  FactorDesk factors_;
 };
 
 }  // namespace dfs::lock

@@ -13,6 +13,19 @@ uint64_t Granter::fresh_session() {
   return session;
 }
 
+Result<TicketReply> Granter::ticket_of(const Outcome& outcome, const std::string& user) {
+  DFS_VALUE(const Granted granted, decode<Granted>(outcome.body));
+  // Whoever uses another's address and request number is told no remembered outcome.
+  if (granted.ticket.user != user) return wrong_password();
+  Rows rows(table_);
+  DFS_VALUE(TicketReply reply, signed_ticket(rows, granted));
+  const int64_t left = reply.expires_ms - replica_.time_ms();
+  reply.lasts_ms = static_cast<uint32_t>(std::clamp<int64_t>(left, 0, UINT32_MAX));
+  const auto row = rows.get<UserRow>(keys::user(user));
+  if (row && *row) reply.source = (*row)->source;
+  return reply;
+}
+
 // The ticket is signed when the log has taken the session. Signing is a function of what it took,
 // so a repeated request gets the same one.
 void Granter::propose_grant(const Envelope& envelope, std::string user, Type type, std::string body,
@@ -22,22 +35,8 @@ void Granter::propose_grant(const Envelope& envelope, std::string user, Type typ
                            const Envelope& origin, const Result<Outcome>& outcome) {
                          if (!outcome || outcome->type == Type::Error)
                            return service_.answer(origin, outcome);
-                         const auto granted = decode<Granted>(outcome->body);
-                         if (!granted) return service_.refuse(origin, granted.error());
-                         // Whoever uses another's address and request number is told no remembered
-                         // outcome.
-                         if (granted->ticket.user != user)
-                           return service_.refuse(origin, wrong_password());
-                         Rows rows(table_);
-                         auto reply = signed_ticket(rows, *granted);
-                         if (reply) {
-                           const int64_t left = reply->expires_ms - replica_.time_ms();
-                           reply->lasts_ms =
-                               static_cast<uint32_t>(std::clamp<int64_t>(left, 0, UINT32_MAX));
-                           reply->ended = ended;
-                           const auto row = rows.get<UserRow>(keys::user(user));
-                           if (row && *row) reply->source = (*row)->source;
-                         }
+                         Result<TicketReply> reply = ticket_of(*outcome, user);
+                         if (reply) reply->ended = ended;
                          service_.answer_with(origin, reply);
                        });
 }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/accounts/account_part.h"
+#include "actors/replica/state_machine.h"
 #include "messages/users.h"
 
 namespace dfs::lock {
@@ -17,6 +18,8 @@ class Granter : private AccountPart {
   // Answers with the ticket that comes of the command, which is one of `user`.
   void propose_grant(const Envelope& envelope, std::string user, Type type, std::string body,
                      std::vector<SessionView> ended = {});
+  // The signed ticket of such a command, which has succeeded.
+  Result<TicketReply> ticket_of(const Outcome& outcome, const std::string& user);
 };
 
 }  // namespace dfs::lock

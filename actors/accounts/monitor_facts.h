@@ -21,6 +21,9 @@ struct MonitorFacts {
   // Called before a log-in makes a user. It makes /home, or says why the cluster takes no changes.
   std::function<Result<void>()> prepare_user;
   std::function<bool()> is_recovering = {};  // then the users stay as they are
+  // `login_needed` if the path of a narrow session has changed hands.
+  std::function<Result<void>(uint64_t session, const std::string& below)> check_anchor =
+      [](uint64_t, const std::string&) { return Result<void>(); };
 };
 
 }  // namespace dfs

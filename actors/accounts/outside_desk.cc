@@ -62,7 +62,7 @@ Task<Vouched> OutsideDesk::ask_outside(Envelope origin, std::string user, Outsid
                               "some heads run an earlier version, which has only local "
                               "users; upgrade all heads");
   }
-  const RelayedLogIn who{source_of(origin.header), relayed_client(origin.header.from), user};
+  const RelayedLogIn who{peer_of(origin.header), relayed_client(origin.header.from), user};
   const bool relayed = !who.client.empty();
   const Instant began = bus_.now();
   if (relayed) {
@@ -77,10 +77,11 @@ Task<Vouched> OutsideDesk::ask_outside(Envelope origin, std::string user, Outsid
     limits_.sources.attempt(who.gateway, began);
   }
   const auto person = std::make_shared<Person>();
-  Result<void> asked = DFS_AWAIT(server.ask([person, question]() -> Result<void> {
+  const std::function<Result<void>()> asking = [person, question]() -> Result<void> {
     DFS_VALUE(*person, question());
     return {};
-  }));
+  };
+  Result<void> asked = DFS_AWAIT(server.ask(asking, who.gateway + " " + who.client));
   if (asked && person->left) {
     const char* const source = &server == &follower_.server() ? kLdapSource : kOidcSource;
     DFS_AWAIT(follower_.follow_leaver(normal_person(*person, source, settings_.outside)));
@@ -88,8 +89,7 @@ Task<Vouched> OutsideDesk::ask_outside(Envelope origin, std::string user, Outsid
   }
   // A server that is away says nothing about the user, so that attempt does not count.
   if (asked.code() == Code::denied && !asked.error().has_reason(reason::kProviderAway)) {
-    audit_.note("login-failed", user, relayed ? who.client + " via " + who.gateway : who.gateway,
-                "log-in");
+    audit_.note("login-failed", user, source_of(origin.header), "log-in");
   } else if (relayed) {
     limits_.relayed.succeeded(who, bus_.now());
   } else {
@@ -128,7 +128,7 @@ void OutsideDesk::admit(const Envelope& origin, const Vouched& person, const cha
 }
 
 Task<void> OutsideDesk::log_in_by_directory(Envelope origin, LogIn request) {
-  const RelayedLogIn who{source_of(origin.header), relayed_client(origin.header.from),
+  const RelayedLogIn who{peer_of(origin.header), relayed_client(origin.header.from),
                          normal_outside_name(request.user)};
   // A file manager repeats an old password. The directory gets that once a minute, or it would lock
   // the account.
@@ -174,7 +174,7 @@ Task<void> OutsideDesk::begin_oidc(Envelope origin) {
     DFS_VALUE(begun->url, provider->address(*ties));
     return {};
   };
-  const Result<void> asked = DFS_AWAIT(provider_server_.ask(question));
+  const Result<void> asked = DFS_AWAIT(provider_server_.ask(question, origin.header.from));
   service_.answer_with(origin, asked ? Result<OidcLogInBegun>(*begun) : asked.error());
 }
 

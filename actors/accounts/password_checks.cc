@@ -2,21 +2,27 @@
 
 #include <algorithm>
 
+#include "actors/accounts/machine/factor_machine.h"
 #include "actors/accounts/machine/rows.h"
+#include "actors/accounts/passwords/one_time_codes.h"
 #include "messages/crypto/hashes.h"
+#include "messages/doors/relayed.h"
+#include "messages/key_wrap.h"
+#include "messages/reasons.h"
 
 namespace dfs::lock {
 
-Task<Result<PasswordHash>> PasswordChecks::hash_of(std::string password) {
+Task<Result<PasswordHash>> PasswordChecks::hash_of(std::string password, std::string party) {
   return queue_.hash(std::move(password), settings_.random_bytes(kSaltBytes),
-                     settings_.password_cost);
+                     settings_.password_cost, std::move(party));
 }
 
 Task<Result<LogIndex>> PasswordChecks::check_password(std::string user, std::string password,
                                                       Envelope origin) {
   const std::string source = source_of(origin.header);
   // Who changes a password can guess only their own, so others at that source need not wait.
-  const std::string counted = origin.header.type == Type::LogIn ? source : source + " " + user;
+  const bool is_own = origin.header.type == Type::ChangePassword;
+  const std::string counted = peer_of(origin.header) + (is_own ? " " + user : "");
   const Duration wait =
       std::max(limits_.users.wait(user, bus_.now()), limits_.sources.wait(counted, bus_.now()));
   if (wait > Duration::zero()) co_return must_wait(wait);
@@ -29,7 +35,51 @@ Task<Result<LogIndex>> PasswordChecks::check_password(std::string user, std::str
   co_return index;
 }
 
-Task<Result<LogIndex>> PasswordChecks::check_relayed(RelayedLogIn who, std::string password) {
+Task<Result<LogIndex>> PasswordChecks::check_stranger(std::string user, std::string password,
+                                                      Envelope origin) {
+  RelayedLogIn who{peer_of(origin.header), relayed_client(origin.header.from), user};
+  if (who.client.empty()) who.client = origin.header.client;
+  if (who.client.empty()) {
+    return check_password(std::move(user), std::move(password), std::move(origin));
+  }
+  return check_relayed(std::move(who), std::move(password), source_of(origin.header));
+}
+
+Error wrong_code() {
+  return {Code::denied,
+          "the code is wrong; check the clock of the device that makes it",
+          {{"reason", reason::kCode}}};
+}
+
+// Nobody can guess a code for recovery. So it also works while a thief of the password tries codes.
+Result<CodeProofs> PasswordChecks::check_code(const std::string& name, const std::string& code,
+                                              const Envelope& origin) {
+  Rows rows(table_);
+  DFS_VALUE(const auto user, rows.get<UserRow>(keys::user(name)));
+  if (!user) return wrong_password();
+  DFS_VALUE(const FactorRow factor, factor_of(rows, user->uid));
+  if (code.empty()) DFS_CHECK(check_needs_no_code(rows, *user));
+  if (!factor.is_on()) return CodeProofs();
+  const Result<std::string> secret =
+      unwrap(key_of_keys(settings_.key_of_keys), factor_purpose(user->uid), factor.secret.bytes);
+  if (!secret) {
+    return Error{Code::io_error,
+                 "this head cannot open the second factor; give every head the same sealing.key"};
+  }
+  CodeProof proof{factor.since, 0, recovery_bit(*secret, code)};
+  if (proof.recovery != 0) return CodeProofs{proof};
+  const std::string counted = std::to_string(factor.since);
+  const Duration wait = limits_.codes.wait(counted, bus_.now());
+  if (wait > Duration::zero()) return relayed_must_wait(wait);  // no client shall repeat it
+  proof.step = step_of_code(*secret, code, replica_.time_ms());
+  if (proof.step != 0) return CodeProofs{proof};
+  limits_.codes.take(counted, bus_.now());
+  audit_.note("login-failed", name, source_of(origin.header), "second factor");
+  return wrong_code();
+}
+
+Task<Result<LogIndex>> PasswordChecks::check_relayed(RelayedLogIn who, std::string password,
+                                                     std::string source) {
   const Duration wait = limits_.relayed.wait(who, bus_.now());
   if (wait > Duration::zero()) co_return relayed_must_wait(wait);
   DFS_CO_VALUE(const auto row, Rows(table_).get<UserRow>(keys::user(who.user)));
@@ -40,8 +90,8 @@ Task<Result<LogIndex>> PasswordChecks::check_relayed(RelayedLogIn who, std::stri
       hash_bytes(HashKind::sha256, limits_.guess_salt + state + " " + password);
   if (limits_.relayed.has_failed(who, guess)) co_return wrong_password();
   limits_.relayed.attempt(who, bus_.now());
-  const Result<LogIndex> index = DFS_AWAIT(
-      compare_password(who.user, std::move(password), who.client + " via " + who.gateway));
+  const Result<LogIndex> index =
+      DFS_AWAIT(compare_password(who.user, std::move(password), std::move(source)));
   if (index) limits_.relayed.succeeded(who, bus_.now());
   if (index.code() == Code::denied) limits_.relayed.failed(who, guess);
   co_return index;
@@ -61,7 +111,7 @@ Task<Result<LogIndex>> PasswordChecks::compare_password(std::string user, std::s
     known = {Blob{std::string(kSaltBytes, 's')}, Blob{std::string(kPasswordHashBytes, '\0')},
              settings_.password_cost.passes, settings_.password_cost.memory_bytes};
   }
-  DFS_AWAIT_VALUE(const bool right, queue_.fits(std::move(password), std::move(known)));
+  DFS_AWAIT_VALUE(const bool right, queue_.fits(std::move(password), std::move(known), source));
   if (!right || !has_password || (*row)->locked) {
     audit_.note("login-failed", user, source, "log-in");
     co_return wrong_password();
@@ -76,7 +126,7 @@ Task<Result<void>> PasswordChecks::check_share_password(std::string name, std::s
   const Duration wait = limits_.users.wait(name, bus_.now());
   if (wait > Duration::zero()) co_return must_wait(wait);
   limits_.users.attempt(name, bus_.now());
-  DFS_AWAIT_VALUE(const bool right, queue_.fits(std::move(password), std::move(known)));
+  DFS_AWAIT_VALUE(const bool right, queue_.fits(std::move(password), std::move(known), source));
   if (!right) {
     audit_.note("denied", {}, source, "the password of a shared link");
     co_return Error{Code::denied, "this is not the password of the link"};

@@ -5,6 +5,7 @@
 
 #include "actors/accounts/account_part.h"
 #include "actors/accounts/audit.h"
+#include "actors/accounts/machine/commands.h"
 #include "actors/accounts/passwords/log_in_limits.h"
 #include "actors/accounts/passwords/password_queue.h"
 
@@ -18,16 +19,21 @@ class PasswordChecks : private AccountPart {
         audit_(audit),
         queue_(bus_, settings_.password_checks_max, settings_.password_waits_max) {}
 
-  Task<Result<PasswordHash>> hash_of(std::string password);
+  Task<Result<PasswordHash>> hash_of(std::string password, std::string party = {});
   // The entry that set the user's password, when that is `password`; `denied`, or `busy` when the
   // user or the source has to wait, otherwise.
   Task<Result<LogIndex>> check_password(std::string user, std::string password, Envelope origin);
-  // The same for the client of a gateway.
-  Task<Result<LogIndex>> check_relayed(RelayedLogIn who, std::string password);
+  // The same for a request without a ticket. The client of a gateway has counts of its own.
+  Task<Result<LogIndex>> check_stranger(std::string user, std::string password, Envelope origin);
+  // Call it after the password was right. The result is empty for a user who needs no code.
+  // Errors: `denied`.
+  Result<CodeProofs> check_code(const std::string& name, const std::string& code,
+                                const Envelope& origin);
   Task<Result<void>> check_share_password(std::string name, std::string password,
                                           PasswordHash known, std::string source);
 
  private:
+  Task<Result<LogIndex>> check_relayed(RelayedLogIn who, std::string password, std::string source);
   // Makes nobody wait. The audit gets a failure, with `source`.
   Task<Result<LogIndex>> compare_password(std::string user, std::string password,
                                           std::string source);
@@ -36,5 +42,7 @@ class PasswordChecks : private AccountPart {
   Audit& audit_;
   PasswordQueue queue_;
 };
+
+Error wrong_code();
 
 }  // namespace dfs::lock

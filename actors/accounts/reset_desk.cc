@@ -57,6 +57,7 @@ Task<void> ResetDesk::reset_password(Envelope origin, ResetPassword request) {
   EditUser command;
   command.user = request.user;
   command.set_locked = true;
+  command.by_heads = replica_.level() >= kFencingLevel;
   command.password = std::move(*hash);
   command.origin = {kByHeadKey, source_of(origin.header)};
   service_.propose_for(

@@ -2,7 +2,6 @@
 
 #include "actors/accounts/machine/operations.h"
 #include "actors/accounts/passwords/password_forms.h"
-#include "messages/doors/relayed.h"
 #include "messages/reasons.h"
 
 namespace dfs::lock {
@@ -41,18 +40,16 @@ Task<void> SessionDesk::log_in(Envelope origin, LogIn request) {
     DFS_AWAIT(outside_.log_in_by_directory(std::move(origin), std::move(request)));
     co_return;
   }
-  const RelayedLogIn who{source_of(origin.header), relayed_client(origin.header.from),
-                         request.user};
-  Task<Result<LogIndex>> checking =
-      who.client.empty()
-          ? passwords_.check_password(request.user, std::move(request.password.bytes), origin)
-          : passwords_.check_relayed(who, std::move(request.password.bytes));
-  const Result<LogIndex> password = DFS_AWAIT(std::move(checking));
+  const Result<LogIndex> password =
+      DFS_AWAIT(passwords_.check_stranger(request.user, std::move(request.password.bytes), origin));
   if (!password) {
     service_.refuse(origin, password.error());
     co_return;
   }
+  const Result<CodeProofs> code = passwords_.check_code(request.user, request.code, origin);
+  if (!code) co_return service_.refuse(origin, code.error());
   BeginSession command;
+  command.code = *code;
   command.user = request.user;
   command.password_index = *password;
   command.session = granter_.fresh_session();
@@ -128,6 +125,9 @@ Task<void> SessionDesk::change_password(Envelope origin, ChangePassword request,
     service_.refuse(origin, password.error());
     co_return;
   }
+  Result<CodeProofs> code = CodeProofs();
+  if (!asker.must_change) code = passwords_.check_code(asker.user, request.code, origin);
+  if (!code) co_return service_.refuse(origin, code.error());
   Result<PasswordHash> hash = DFS_AWAIT(passwords_.hash_of(std::move(request.new_password.bytes)));
   if (!hash) {
     service_.refuse(origin, hash.error());
@@ -140,6 +140,8 @@ Task<void> SessionDesk::change_password(Envelope origin, ChangePassword request,
     co_return;
   }
   ReplacePassword command;
+  command.code = *code;
+  command.is_first = asker.must_change;
   command.user = asker.user;
   command.password_index = *password;
   command.password = std::move(*hash);

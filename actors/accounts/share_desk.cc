@@ -31,8 +31,9 @@ struct KnownShare {
 
 class Shares {
  public:
-  Shares(Rows& rows, const AccountSettings& settings, int64_t now_ms)
+  Shares(Rows& rows, const AccountSettings& settings, const MonitorFacts& host, int64_t now_ms)
       : rows_(rows),
+        host_(host),
         random_(settings.random_bytes),
         wrapping_(key_of_keys(settings.key_of_keys)),
         now_ms_(now_ms) {}
@@ -42,12 +43,16 @@ class Shares {
     if (!index) return no_such_share();
     DFS_VALUE(auto session, rows_.require<SessionRow>(keys::session(index->session)));
     if (session.expires_ms <= now_ms_) return no_such_share();
+    const Result<void> anchored = host_.check_anchor(index->session, session.below);
+    if (!anchored)
+      return anchored.code() == Code::login_needed ? no_such_share() : anchored.error();
     return KnownShare{index->session, std::move(session)};
   }
 
   // The end of the visit that the request proves; 0 if it proves none that goes on.
   int64_t end_of_visit(const KnownShare& share, const OpenShare& request) const {
-    const auto proof = unwrap(wrapping_, visit_purpose(share.number), request.visit.bytes);
+    const WrappingKey present{0, wrapping_.bytes};  // a thief may have the others
+    const auto proof = unwrap(present, visit_purpose(share.number), request.visit.bytes);
     const int64_t until_ms = proof ? static_cast<int64_t>(read_u64(*proof, 0)) : 0;
     return until_ms > now_ms_ ? until_ms : 0;
   }
@@ -90,6 +95,7 @@ class Shares {
 
  private:
   Rows& rows_;
+  const MonitorFacts& host_;
   const RandomBytes& random_;
   const WrappingKey wrapping_;
   const int64_t now_ms_;
@@ -113,7 +119,7 @@ Task<void> ShareDesk::add_share(Envelope origin, AddShare request, Ticket asker)
   if (!confirmed) co_return service_.refuse(origin, confirmed.error());
   IssueShare command;
   if (!request.password.bytes.empty()) {
-    Result<PasswordHash> hash = DFS_AWAIT(passwords_.hash_of(request.password.bytes));
+    Result<PasswordHash> hash = DFS_AWAIT(passwords_.hash_of(request.password.bytes, asker.user));
     if (!hash) co_return service_.refuse(origin, hash.error());
     command.password = std::move(*hash);
   }
@@ -149,7 +155,7 @@ void ShareDesk::on(const Envelope& envelope, const ListShares& request) {
   const auto asker = tickets_.asker_of(envelope);
   if (!asker) return service_.refuse(envelope, asker.error());
   service_.read(envelope, request, [this, asker = *asker](Rows& rows, const ListShares&) {
-    return Shares(rows, settings_, replica_.time_ms()).list(asker);
+    return Shares(rows, settings_, host_, replica_.time_ms()).list(asker);
   });
 }
 
@@ -161,11 +167,11 @@ void ShareDesk::on(const Envelope& envelope, const OpenShare& request) {
 Task<void> ShareDesk::visit_share(Envelope origin, OpenShare request) {
   const auto reply = [this, request](const Envelope& asked, bool counted) {
     service_.read(asked, request, [this, counted](Rows& rows, const OpenShare& visit) {
-      return Shares(rows, settings_, replica_.time_ms()).open(visit, counted);
+      return Shares(rows, settings_, host_, replica_.time_ms()).open(visit, counted);
     });
   };
   Rows rows(table_);
-  Shares shares(rows, settings_, replica_.time_ms());
+  Shares shares(rows, settings_, host_, replica_.time_ms());
   const Result<KnownShare> share = shares.find(request.code);
   if (!share || shares.end_of_visit(*share, request) != 0) co_return reply(origin, false);
   const ShareTerms& terms = share->session.share.front();

@@ -4,6 +4,7 @@
 #include "actors/accounts/account_part.h"
 #include "actors/accounts/directory_follower.h"
 #include "actors/accounts/granter.h"
+#include "actors/accounts/monitor_facts.h"
 #include "actors/accounts/password_checks.h"
 #include "actors/accounts/ticket_desk.h"
 #include "messages/doors/shares.h"
@@ -12,9 +13,10 @@ namespace dfs::lock {
 
 class ShareDesk : private AccountPart {
  public:
-  ShareDesk(const AccountContext& context, TicketDesk& tickets, PasswordChecks& passwords,
-            Granter& granter, DirectoryFollower& follower)
+  ShareDesk(const AccountContext& context, const MonitorFacts& host, TicketDesk& tickets,
+            PasswordChecks& passwords, Granter& granter, DirectoryFollower& follower)
       : AccountPart(context),
+        host_(host),
         tickets_(tickets),
         passwords_(passwords),
         granter_(granter),
@@ -30,6 +32,7 @@ class ShareDesk : private AccountPart {
   Task<void> add_share(Envelope origin, AddShare request, Ticket asker);
   Task<void> visit_share(Envelope origin, OpenShare request);
 
+  const MonitorFacts& host_;
   TicketDesk& tickets_;
   PasswordChecks& passwords_;
   Granter& granter_;

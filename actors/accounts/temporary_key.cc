@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/accounts/machine/role_stamps.h"
 #include "messages/crypto/hashes.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
@@ -16,10 +17,6 @@ std::string token_purpose(const std::string& access_key) {
   return "zdfs session token 1 " + access_key;
 }
 
-std::string digest_of_rule(const WebRole& role) {
-  return to_hex(hash_bytes(HashKind::sha256, role.rule).substr(0, kRuleDigestBytes));
-}
-
 // Empty if the user is removed or locked, or has left.
 Result<std::string> name_of_active_user(Rows& rows, uint32_t uid) {
   DFS_VALUE(const auto name, rows.get<UidRow>(keys::uid(uid)));
@@ -29,6 +26,10 @@ Result<std::string> name_of_active_user(Rows& rows, uint32_t uid) {
 }
 
 }  // namespace
+
+std::string digest_of_rule(const WebRole& role) {
+  return to_hex(hash_bytes(HashKind::sha256, role.rule).substr(0, kRuleDigestBytes));
+}
 
 TemporaryKey make_temporary_key(const AccountSettings& settings, TemporaryTerms terms) {
   const RandomBytes& random = settings.random_bytes;
@@ -41,8 +42,9 @@ TemporaryKey make_temporary_key(const AccountSettings& settings, TemporaryTerms 
 
 Result<TemporaryTerms> terms_of_token(const AccountSettings& settings,
                                       const std::string& access_key, const std::string& token) {
+  // A token has no row, so the thief of a former key could invent one.
   DFS_VALUE(const std::string bytes,
-            unwrap(key_of_keys(settings.key_of_keys), token_purpose(access_key),
+            unwrap(key_of_keys(settings.key_of_keys.present()), token_purpose(access_key),
                    from_base64(token).value_or("")));
   return decode<TemporaryTerms>(bytes);
 }
@@ -60,6 +62,8 @@ Result<TemporaryTerms> terms_of_role(Rows& rows, const std::string& name, const 
   }
   DFS_VALUE(const std::string user, name_of_active_user(rows, terms.uid));
   if (user.empty()) return gone;
+  DFS_VALUE(terms.role_stamp, stamp_of_role(rows, name));
+  DFS_VALUE(terms.user_stamp, stamp_of_user(rows, terms.uid));
   return terms;
 }
 
@@ -67,7 +71,11 @@ Result<SessionRow> session_of_role(Rows& rows, const WebRoles& roles, const Temp
   SessionRow session;
   DFS_VALUE(session.user, name_of_active_user(rows, terms.uid));
   const auto role = roles.find(terms.role);
-  if (session.user.empty() || role == roles.end() || digest_of_rule(role->second) != terms.rule) {
+  DFS_VALUE(const LogIndex role_stamp, stamp_of_role(rows, terms.role));
+  DFS_VALUE(const LogIndex user_stamp, stamp_of_user(rows, terms.uid));
+  const bool has_ended = role_stamp != terms.role_stamp || user_stamp != terms.user_stamp;
+  if (has_ended || session.user.empty() || role == roles.end() ||
+      digest_of_rule(role->second) != terms.rule) {
     return outside_refusal(reason::kAccessKey,
                            "the temporary key has ended with its role or its user");
   }

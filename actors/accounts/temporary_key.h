@@ -18,8 +18,13 @@ struct TemporaryTerms {
   std::string rule = {};  // a digest of the role's rule
   uint32_t uid = 0;       // of the role's user
   int64_t issued_ms = 0;
-  DFS_FIELDS(parent, session, secret, until_ms, policy, role, rule, uid, issued_ms)
+  LogIndex role_stamp = 0;  // see machine/role_stamps.h
+  LogIndex user_stamp = 0;
+  DFS_FIELDS(parent, session, secret, until_ms, policy, role, rule, uid, issued_ms, role_stamp,
+             user_stamp)
 };
+
+std::string digest_of_rule(const WebRole& role);
 
 // It chooses the name and the secret.
 TemporaryKey make_temporary_key(const AccountSettings& settings, TemporaryTerms terms);

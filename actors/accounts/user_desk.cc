@@ -146,7 +146,7 @@ void UserDesk::on(const Envelope& envelope, const GetSignUp& request) {
 // again waits like one that fails to log in.
 void UserDesk::on(const Envelope& envelope, const SignUp& request) {
   if (auto fit = check_new_name(request.user); !fit) return service_.refuse(envelope, fit.error());
-  const std::string source = source_of(envelope.header);
+  const std::string source = peer_of(envelope.header);
   const RelayedLogIn who{source, relayed_client(envelope.header.from), {}};
   if (who.client.empty()) {
     const Duration wait = limits_.sources.wait(source, bus_.now());

@@ -9,6 +9,7 @@ namespace dfs {
 // Who is asked: the head that leads, or any when the answer may be stale.
 template <Request R>
 std::string service_of(const R& request) {
+  if constexpr (requires { R::kService; }) return R::kService;
   if constexpr (R::kType >= Type::SignUp && R::kType <= Type::LockList) return "lock";
   if constexpr (R::kType >= Type::ResetPassword && R::kType <= Type::ImportPeople) return "lock";
   if constexpr (requires { request.stale; }) {

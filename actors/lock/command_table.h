@@ -3,8 +3,10 @@
 
 #include <tuple>
 
+#include "actors/accounts/machine/factor_machine.h"
 #include "actors/accounts/machine/health_machine.h"
 #include "actors/accounts/machine/operations.h"
+#include "actors/accounts/machine/role_stamps.h"
 #include "actors/accounts/machine/settings_machine.h"
 #include "actors/targets/target_machine.h"
 #include "messages/crypto/hand_over.h"
@@ -41,6 +43,8 @@ inline constexpr auto kCommands = std::tuple(
     Applied<KeepHealth, keep_health, kServersLevel>(),
     Applied<KeepFindings, keep_findings, kFencingLevel>(),
     Applied<KeepMute, keep_mute, kFencingLevel>(),
+    Applied<KeepFactor, keep_factor, kFencingLevel>(),
+    Applied<KeepOwnRoles, keep_own_roles, kFencingLevel>(),
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),

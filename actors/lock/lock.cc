@@ -93,8 +93,7 @@ Lock::State::State(Bus& bus_, Replica& replica_, lock::LockMachine& machine_, Ta
       locks(*this, bus_, replica_, machine_, settings.lock_lease, settings.fence_key,
             [this](const Envelope& envelope, const lock::LockService::Asker& asker,
                    const std::string& what) { accounts.audit().deny(envelope, asker.user, what); }),
-      lock_desk(*this, machine_, locks, accounts.tickets(), accounts.audit(),
-                [this] { return host.needs_ticket(); }),
+      lock_desk(*this, machine_, locks, accounts.tickets(), accounts.audit(), host),
       targets(
           *this, replica_, table,
           [this](Rows& rows, const std::string& shown) {

@@ -13,9 +13,10 @@ bool LockDesk::receive(const Envelope& envelope) {
 Result<LockService::Asker> LockDesk::locker_of(const Envelope& envelope, const LockTarget* target,
                                                bool changes) {
   using Asker = LockService::Asker;
-  if (envelope.header.ticket.empty() && !needs_ticket_()) return Asker{{}, true};
+  if (envelope.header.ticket.empty() && !host_.needs_ticket()) return Asker{{}, true};
   auto ticket = tickets_.asker_of(envelope);
   if (!ticket) return std::move(ticket).error();
+  if (!ticket->below.empty()) DFS_CHECK(host_.check_anchor(ticket->session, ticket->below));
   const LockTarget own{ticket->below.empty() ? "/" : ticket->below, true, 0, UINT64_MAX};
   const bool outside = target != nullptr && !covers(own, *target);
   if (outside || (changes && ticket->read_only)) {

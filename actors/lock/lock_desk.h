@@ -2,10 +2,8 @@
 // the rest.
 #pragma once
 
-#include <functional>
-#include <utility>
-
 #include "actors/accounts/audit.h"
+#include "actors/accounts/monitor_facts.h"
 #include "actors/accounts/ticket_desk.h"
 #include "actors/lock/lock_service.h"
 
@@ -15,13 +13,13 @@ class LockDesk {
  public:
   // All references must outlive this.
   LockDesk(Service& service, const LockMachine& machine, LockService& locks, TicketDesk& tickets,
-           Audit& audit, std::function<bool()> needs_ticket)
+           Audit& audit, const MonitorFacts& host)
       : service_(service),
         machine_(machine),
         locks_(locks),
         tickets_(tickets),
         audit_(audit),
-        needs_ticket_(std::move(needs_ticket)) {}
+        host_(host) {}
 
   // Returns false if the request is not about locks.
   bool receive(const Envelope& envelope);
@@ -42,7 +40,7 @@ class LockDesk {
   LockService& locks_;
   TicketDesk& tickets_;
   Audit& audit_;
-  const std::function<bool()> needs_ticket_;
+  const MonitorFacts& host_;
 };
 
 }  // namespace dfs::lock

@@ -40,6 +40,12 @@ Outcome LockMachine::apply_to_locks(const Command& command, Table& table, Batch&
   return outcome;
 }
 
+void LockMachine::rename_user(const std::string& former, const std::string& name, Batch& batch) {
+  for (const LockId lock : locks_.rename_user(former, name)) {
+    batch.put(keys::lock(lock), encode_row(*locks_.find(lock)));
+  }
+}
+
 bool LockMachine::knows(Type type) const {
   return is_lock_command(type) || find_operation(kCommands, type, [](auto) {});
 }

@@ -39,6 +39,8 @@ class LockMachine : public StateMachine {
   void listen(Listener listener) { listener_ = std::move(listener); }
 
   const LockTable& locks() const { return locks_; }
+  // The locks of a user get another name, as a part of the command that is being applied.
+  void rename_user(const std::string& former, const std::string& name, Batch& batch);
   // Called for each command about locks, whatever came of it.
   using LockListener = std::function<void(const Command& command, const LockWork& work)>;
   void listen_to_locks(LockListener listener) { lock_listener_ = std::move(listener); }

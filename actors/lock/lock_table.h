@@ -68,6 +68,8 @@ class LockTable {
                   LockNews& news);
   // Ends the waits that are over at `now_ms`. Every command begins with this.
   void expire(LogIndex index, int64_t now_ms, LockNews& news);
+  // Returns the locks whose rows have changed.
+  std::vector<LockId> rename_user(const std::string& former, const std::string& name);
 
   const LockRow* find(LockId lock) const;
   size_t size() const { return locks_.size(); }

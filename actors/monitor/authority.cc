@@ -2,6 +2,7 @@
 
 #include "actors/accounts/machine/operations.h"
 #include "actors/monitor/access.h"
+#include "actors/monitor/tree/anchors.h"
 #include "messages/cluster/examination.h"
 #include "messages/crypto/fence_proof.h"
 #include "messages/reasons.h"
@@ -9,6 +10,8 @@
 namespace dfs {
 
 namespace {
+
+constexpr size_t kAnchoredSessionsMax = 4096;
 
 bool is_denial(Code code) {
   return code == Code::denied || code == Code::login_needed;
@@ -64,6 +67,17 @@ Result<Requester> Authority::judge_ticket(const Envelope& envelope) {
   return who;  // another head may know a newer key
 }
 
+Result<void> Authority::judge_anchor(const Requester& who) {
+  const LogIndex applied = head_.replica.applied();
+  if (anchored_at_ != applied || anchored_.size() >= kAnchoredSessionsMax) anchored_.clear();
+  anchored_at_ = applied;
+  if (anchored_.contains(who.session)) return {};
+  if (!head_.service.leading && !head_.replica.staleness()) return head_.service.not_serving();
+  DFS_CHECK(check_anchor(head_.table, who.session, who.below));
+  anchored_.insert(who.session);
+  return {};
+}
+
 Result<void> Authority::judge_asker(const Envelope& envelope, const OperationRow& row) {
   if (row.access == Access::everybody) return {};
   if (envelope.header.ticket.empty() && is_entitled(row.access, envelope)) return {};
@@ -74,6 +88,7 @@ Result<void> Authority::judge_asker(const Envelope& envelope, const OperationRow
   }
   auto who = judge_ticket(envelope);
   if (!who) return who.error();
+  if (who->below.size() > 1) DFS_CHECK(judge_anchor(*who));
   asker_ = std::move(*who);
   asker_is_cluster_ = false;
   if (row.access == Access::users || row.access == Access::heads_or_users) return {};
@@ -113,6 +128,7 @@ void Authority::refused(const Envelope& request, const Error& error) {
   Denial denial;
   if (who) denial.user = who->user;
   denial.from = request.header.from;
+  if (!request.header.client.empty()) denial.from = request.header.client + " via " + denial.from;
   denial.request = static_cast<uint32_t>(request.header.type);
   denial.reason = cause_of(error, "reason");
   denial.path = cause_of(error, "path");

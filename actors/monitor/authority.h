@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "actors/common/ticket_checker.h"
@@ -33,6 +34,7 @@ class Authority {
 
  private:
   Result<Requester> judge_ticket(const Envelope& envelope);
+  Result<void> judge_anchor(const Requester& who);
   Result<void> judge_asker(const Envelope& envelope, const OperationRow& row);
 
   const Leadership& head_;
@@ -42,6 +44,8 @@ class Authority {
   Requester asker_ = superuser();
   bool asker_is_cluster_ = true;  // one of its nodes or heads
   uint64_t denied_ = 0;
+  std::set<uint64_t> anchored_;  // sessions whose anchors held after the log entry below
+  LogIndex anchored_at_ = 0;
 };
 
 }  // namespace dfs

@@ -7,6 +7,8 @@
 #include "actors/monitor/buckets/key_events.h"
 #include "actors/monitor/heads_news.h"
 #include "actors/monitor/monitor_state.h"
+#include "actors/monitor/rows/sealing_row.h"
+#include "actors/monitor/tree/anchors.h"
 #include "messages/cluster/member_checks.h"
 
 namespace dfs {
@@ -91,12 +93,15 @@ CreateCluster new_cluster(const std::string& cluster, bool rebuild,
 
 // The head has asked for it, and has given up.
 bool is_late_answer(Type type) {
-  constexpr Type kAnswers[] = {
-      Type::HeadPlace,       Type::Pong,           Type::MachineFacts,  Type::ArchiveFiles,
-      Type::ArchiveBytes,    Type::ArchiveChanged, Type::PlanFileReply, Type::RenewUploadsReply,
-      Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay,  Type::HintList,
-      Type::DaemonSettings,  Type::HeadAlarm,      Type::HealthKept,    Type::Trends,
-      Type::VaultChanged};
+  constexpr Type kAnswers[] = {Type::HeadPlace,       Type::Pong,
+                               Type::MachineFacts,    Type::ArchiveFiles,
+                               Type::ArchiveBytes,    Type::ArchiveChanged,
+                               Type::PlanFileReply,   Type::RenewUploadsReply,
+                               Type::WriteBlockReply, Type::ReadBlockReply,
+                               Type::PartUnderWay,    Type::HintList,
+                               Type::DaemonSettings,  Type::HeadAlarm,
+                               Type::HealthKept,      Type::Trends,
+                               Type::VaultChanged,    SharedSealingKeys::kType};
   return std::ranges::find(kAnswers, type) != std::end(kAnswers);
 }
 
@@ -181,6 +186,7 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       Rows rows(leadership.table);
       return read_target_events(rows, {replica.applied(), replica.time_ms()}, request);
     };
+    facts.check_anchor = std::bind_front(check_anchor, std::ref(leadership.table));
     facts.is_recovering = [this] { return !guard.recovery_text().empty(); };
     facts.prepare_user = [this]() -> Result<void> {
       if (!guard.recovery_text().empty()) return guard.recovery_refusal();
@@ -234,6 +240,7 @@ void Monitor::State::open() {
     announcer.emplace(bus, settings.heartbeat_period);
     announcer->begin("monitor-replica");
     if (lock) lock->start([](const Result<void>&) {});
+    key_ring.begin();
     live_settings.begin();
     health.begin();
     trends.begin();
@@ -244,11 +251,19 @@ void Monitor::State::open() {
 
 void Monitor::State::lead() {
   if (stopping || leading) return;
+  awaits_key = !key_ring.refresh();
+  if (awaits_key) return;
   leading = true;
   ++reigns;
   live_settings.refresh();
   renew_reign();
   cluster().exists() ? serve() : create_cluster();
+}
+
+void Monitor::State::take_sealing_keys() {
+  if (lock) lock->settings().key_of_keys = settings.key_of_keys;
+  live_settings.open_again();
+  if (std::exchange(awaits_key, false)) lead();
 }
 
 void Monitor::State::renew_reign() {
@@ -290,6 +305,7 @@ void Monitor::State::serve() {
   reign->announcer = std::make_unique<Announcer>(bus, settings.heartbeat_period);
   if (!guard.superseded()) reign->announcer->begin("monitor", replica.term());
   reign->nodes.check_later();
+  sealing.lead();
   scope.spawn(head_start.forget_beginning());
   if (!lock) return report_ready({});
   lock->lead();
@@ -298,7 +314,9 @@ void Monitor::State::serve() {
 }
 
 void Monitor::State::follow() {
+  awaits_key = false;
   if (!std::exchange(leading, false)) return;
+  sealing.stop();
   ++reigns;
   reign->refuse_waiting(not_serving());
   if (lock) lock->follow();
@@ -311,6 +329,8 @@ void Monitor::State::stop(std::function<void()> stopped) {
   announcer.reset();
   reign->stop();
   scope.clear();  // first: a flow may wait inside the restorer
+  sealing.stop();
+  key_ring.stop();
   servers.stop();
   maintenance.stop();
   vault.stop();
@@ -377,6 +397,7 @@ void Monitor::State::receive(Envelope& envelope) {
 
 void Monitor::State::applied(const MonitorMachine::Change& change) {
   if (change.command.type == Type::CommitChanges) ++lease_counts.batches;
+  if (change.command.type == UseSealingKey::kType) key_ring.refresh();
   news.applied(change);
   if (serving()) reign->applied(change);
 }

@@ -2,11 +2,13 @@
 
 #include <utility>
 
+#include "actors/accounts/machine/role_stamps.h"
 #include "actors/accounts/machine/rows.h"
 #include "actors/monitor/joined_entry.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/mounts/renamed_users.h"
 #include "actors/monitor/operation_table.h"
+#include "actors/monitor/tree/anchors.h"
 #include "actors/monitor/tree/former_homes.h"
 #include "actors/monitor/tree/policy_principals.h"
 #include "actors/monitor/tree/versioned_rows.h"
@@ -22,6 +24,10 @@ bool is_of_cluster(std::string_view key) {
   return key == keys::cluster() || key == keys::heads() || key == keys::rebuild() ||
          key[0] == keys::kNode || key[0] == keys::kPool || key == keys::kMaintenance ||
          key.starts_with(keys::kServers);
+}
+
+bool makes_token(Type type) {
+  return type == Type::IssueToken || type == Type::IssueAccessKey || type == Type::IssueShare;
 }
 
 template <auto Operation>
@@ -68,8 +74,11 @@ Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
   Outcome outcome = lock_.apply(command, lock_rows_, changes);
   Result<void> kept;
   if (cluster_.level() >= kServersLevel) kept = keep_former_names(table_, changes, batch);
-  if (kept && cluster_.level() >= kFencingLevel)
-    kept = follow_renamed_users(table_, changes, batch);
+  if (cluster_.level() >= kFencingLevel) {
+    if (kept && makes_token(command.type)) kept = anchor_new_sessions(table_, changes);
+    if (kept) kept = lock::stamp_ended_roles(lock_rows_, command.index, changes);
+    if (kept) kept = follow_renamed_users(table_, lock_, changes, batch);
+  }
   if (!kept) return {Type::Error, encode(ErrorReply::of(kept.error())), kept.error()};
   lock_rows_.add(changes, batch);
   return outcome;

@@ -85,9 +85,9 @@ class SharedClient(core.Client):
         if process:
             process.close()
 
-    def login(self, user: str, password: str) -> Fields:
+    def login(self, user: str, password: str, code: str = "") -> Fields:
         """Asks as this user from now on. The client renews the log-in while it is in use."""
-        reply = super().login(user, password)
+        reply = super().login(user, password, code)
         self._log_in_again = None  # it might bring back another user
         return self._note_ticket(reply)
 

@@ -315,10 +315,10 @@ class Client:
         """Ends all connections."""
         self._context.destroy(linger=0)
 
-    def login(self, user: str, password: str) -> dict:
+    def login(self, user: str, password: str, code: str = "") -> dict:
         """Asks as this user from now on. The answer has `must_change` when the password is a first
         one: `dfsctl passwd` changes it, and nothing else is allowed before."""
-        reply = self.ask(LOG_IN, "lock", user=user, password=password.encode())
+        reply = self.ask(LOG_IN, "lock", user=user, password=password.encode(), code=code)
         self.ticket = reply["ticket"]
         return reply
 

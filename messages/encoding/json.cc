@@ -40,7 +40,8 @@ bool is_printable(std::string_view text) {
 
 class JsonParser {
  public:
-  explicit JsonParser(std::string_view text) : text_(text) {}
+  explicit JsonParser(std::string_view text, bool keeps_nulls = false)
+      : text_(text), keeps_nulls_(keeps_nulls) {}
 
   Result<std::string> run() {
     std::string out;
@@ -90,7 +91,7 @@ class JsonParser {
       if (named) {
         std::string name;
         if (!take("\"") || !string(name) || !take(":")) return false;
-        if (take("null")) continue;  // as if it were not there
+        if (!keeps_nulls_ && take("null")) continue;  // as if it were not there
         Writer(all).str(name);
       }
       if (!value(all, depth + 1)) return false;
@@ -173,6 +174,7 @@ class JsonParser {
   }
 
   std::string_view text_;
+  bool keeps_nulls_;
   size_t at_ = 0;
 };
 
@@ -180,6 +182,10 @@ class JsonParser {
 
 Result<std::string> msgpack_of(std::string_view json) {
   return JsonParser(json).run();
+}
+
+Result<std::string> msgpack_with_nulls_of(std::string_view json) {
+  return JsonParser(json, true).run();
 }
 
 }  // namespace dfs

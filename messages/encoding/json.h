@@ -11,5 +11,7 @@ namespace dfs {
 
 // The msgpack of one JSON value. `malformed` says at which byte it is none.
 Result<std::string> msgpack_of(std::string_view json);
+// The same, but a member of an object stays there if it is null.
+Result<std::string> msgpack_with_nulls_of(std::string_view json);
 
 }  // namespace dfs

@@ -98,6 +98,7 @@ dfs_library(dfs_everything_simulation
   everything/ledger.cc
   everything/mount_door.cc
   everything/operator.cc
+  everything/persons_drill.cc
   everything/s3_door.cc
   everything/safety_watch.cc
   everything/scenario.cc

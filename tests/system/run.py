@@ -48,6 +48,7 @@ FILES = """
     mount_fencing mount_following kube_writers
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     cluster_settings health administration self_service incidents rest_upkeep
+    right_person second_factor
     kube_driver kube_chart kube_upkeep kube_people kube_systemd kube_volumes kube_servers
     maintenance growth named_machines volumes mount_past mount_hidden
     mount_kernels mount_containers mount_shutdown mount_emulated mount_stuck_files

@@ -25,6 +25,15 @@ struct Origin {
   DFS_FIELDS(user, source)
 };
 
+// Which code of a second factor the leader has seen. The log decides whether it is still unused.
+struct CodeProof {
+  LogIndex factor = 0;    // the entry that stored the factor
+  uint64_t step = 0;      // of TOTP; 0: a code for recovery
+  uint32_t recovery = 0;  // the bit of that code
+  DFS_FIELDS(factor, step, recovery)
+};
+using CodeProofs = std::vector<CodeProof>;  // at most one
+
 // The first command of every log: the cluster, its first ticket key, its first administrator.
 struct FoundUsers {
   std::string cluster;  // uuid, 32 hex digits
@@ -89,8 +98,10 @@ struct EditUser {
   bool moves_home = false;
   std::string source = {};  // these two as in Person
   std::string subject = {};
+  bool by_heads = false;  // ResetPassword, from feature level 12 on: the second factor ends too
+  static constexpr size_t kFieldsWrittenAlways = 13;
   DFS_MESSAGE(EditUser, user, set_role, role, set_locked, locked, set_groups, groups, password,
-              origin, new_name, moves_home, source, subject)
+              origin, new_name, moves_home, source, subject, by_heads)
 };
 
 // Answered by UserReply.
@@ -159,7 +170,9 @@ struct BeginSession {
   int64_t lasts_ms = 0;
   std::string source;
   int64_t now_ms = 0;
-  DFS_MESSAGE(BeginSession, user, password_index, session, lasts_ms, source, now_ms)
+  CodeProofs code = {};
+  static constexpr size_t kFieldsWrittenAlways = 6;
+  DFS_MESSAGE(BeginSession, user, password_index, session, lasts_ms, source, now_ms, code)
 };
 
 // Answered by Granted.
@@ -187,7 +200,11 @@ struct ReplacePassword {
   int64_t lasts_ms = 0;
   std::string source;
   int64_t now_ms = 0;
-  DFS_MESSAGE(ReplacePassword, user, password_index, password, session, lasts_ms, source, now_ms)
+  CodeProofs code = {};
+  bool is_first = false;  // the asker has logged in with this first password, and shown a code then
+  static constexpr size_t kFieldsWrittenAlways = 7;
+  DFS_MESSAGE(ReplacePassword, user, password_index, password, session, lasts_ms, source, now_ms,
+              code, is_first)
 };
 
 // A service token of `user`, who is the origin's unless that is an administrator. Answered by

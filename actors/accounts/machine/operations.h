@@ -105,6 +105,8 @@ void erase_session(PendingRows& rows, uint64_t number, const SessionRow& session
 // All sessions of the user end, and so do their tickets. Errors: `busy`, when very many ended.
 enum class By { user, admin };
 Result<void> end_all(PendingRows& rows, const std::string& name, UserRow& user, By by);
+// Likewise for the log-ins. Service tokens end only if very many sessions have ended lately.
+Result<void> end_log_ins(PendingRows& rows, const std::string& name, UserRow& user, By by);
 // The user has a new name. Access keys and shared links go on under it; all other sessions end.
 Result<void> rename_sessions(PendingRows& rows, const EditUser& command, UserRow& user);
 // What end_all() would end now, without the log-ins (sessions_reads.cc).

@@ -72,6 +72,12 @@ std::string ticket_key(uint32_t number) {
 std::string access_key(std::string_view name) {
   return with_text(kAccessKey, name);
 }
+std::string factor(uint32_t uid) {
+  std::string key(1, kFactor);
+  append_u64(key, uid);
+  return key;
+}
+
 std::string users() {
   return "all-users";
 }

@@ -10,6 +10,7 @@
 #include "actors/replica/event_rows.h"
 #include "actors/replica/rows.h"
 #include "messages/crypto/password.h"
+#include "messages/doors/anchor.h"
 #include "messages/ticket.h"
 
 namespace dfs::lock {
@@ -107,10 +108,11 @@ struct SessionRow {
   bool gateway = false;
   // Of a shared link. Then `access_key` is the name of its code, and `secret` the wrapped code.
   std::vector<ShareTerms> share = {};
-  int64_t renewed_ms = 0;   // as in AdmitUser; 0: kSessionMsMax
-  std::string policy = {};  // of an access key
+  int64_t renewed_ms = 0;           // as in AdmitUser; 0: kSessionMsMax
+  std::string policy = {};          // of an access key
+  std::vector<Anchor> anchor = {};  // of `below`; at most one (monitor/tree/anchors.h)
   DFS_FIELDS(user, token, label, source, below, read_only, began_ms, expires_ms, issued_ms, others,
-             access_key, secret, gateway, share, renewed_ms, policy)
+             access_key, secret, gateway, share, renewed_ms, policy, anchor)
 };
 
 // The session of the access key whose name is in the key.
@@ -175,6 +177,7 @@ inline constexpr char kUserGroup = 'g';
 inline constexpr char kGid = 'd';
 inline constexpr char kSubject = 'b';
 inline constexpr char kGroupId = 'e';
+inline constexpr char kFactor = 'f';
 
 std::string user(std::string_view name);
 std::string uid(uint32_t uid);
@@ -190,6 +193,7 @@ std::string revocations_of(std::string_view user);  // the prefix
 std::string revocation(std::string_view user, uint64_t session);
 std::string ticket_key(uint32_t number);
 std::string access_key(std::string_view name);
+std::string factor(uint32_t uid);
 std::string users();
 std::string numbers();
 

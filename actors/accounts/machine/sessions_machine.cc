@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/accounts/machine/factor_machine.h"
 #include "actors/accounts/machine/operations.h"
 #include "messages/reasons.h"
 
@@ -277,6 +278,23 @@ Result<void> end_all(PendingRows& rows, const std::string& name, UserRow& user, 
   return revoke_all(rows, name, *before, revoked, by);
 }
 
+Result<void> end_log_ins(PendingRows& rows, const std::string& name, UserRow& user, By by) {
+  DFS_VALUE(std::vector<Mark> sessions, sessions_of(rows, name));
+  std::erase_if(sessions, [](const Mark& mark) { return mark.row.token; });
+  if (sessions.empty()) return {};
+  DFS_VALUE(const Ended before, ended_of(rows, name));
+  if (before.keys.size() + sessions.size() > kRevocationsOfUser) {
+    return end_all_tickets(rows, name, user, by, 0);
+  }
+  for (const Mark& mark : sessions) {
+    erase_session(rows, mark.number, mark.row);
+    --user.sessions;
+    DFS_CHECK(revoke(rows, name, mark.number, tickets_of(rows, mark.row), by));
+  }
+  rows.put(keys::user(name), user);
+  return {};
+}
+
 // A ticket has the name, and the next user of that name must not share it. So all tickets end.
 // Gateways fetch new ones for keys and links.
 Result<void> rename_sessions(PendingRows& rows, const EditUser& command, UserRow& user) {
@@ -307,6 +325,7 @@ Result<Granted> begin_session(PendingRows& rows, const BeginSession& command) {
   if (!row) return row.error();
   auto user = user_who_may(row);
   if (!user || user->password_index != command.password_index) return wrong_password();
+  DFS_CHECK(spend_code(rows, *user, command.code));
   user->login_ms = time_of(rows, command.now_ms);
   user->failures = 0;
   SessionRow session;
@@ -388,6 +407,7 @@ Result<Granted> replace_password(PendingRows& rows, const ReplacePassword& comma
   if (!row) return row.error();
   auto user = user_who_may(row);
   if (!user || user->password_index != command.password_index) return wrong_password();
+  if (!command.is_first) DFS_CHECK(spend_code(rows, *user, command.code));
   user->password = command.password;
   user->password_index = rows.index();
   user->must_change = false;

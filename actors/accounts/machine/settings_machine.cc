@@ -4,7 +4,6 @@ namespace dfs::lock {
 
 namespace {
 
-constexpr const char* kSettingsKey = "all-settings";
 constexpr const char* kSettingsVersionKey = "all-settings-version";
 
 }  // namespace

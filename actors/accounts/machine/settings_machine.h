@@ -20,6 +20,7 @@ struct StoredSetting {
   DFS_FIELDS(name, shown, value, sealed, by, changed_ms)
 };
 
+inline constexpr const char* kSettingsKey = "all-settings";
 struct SettingsRow {
   static constexpr bool kVersioned = false;
   std::vector<StoredSetting> settings;

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/accounts/machine/factor_machine.h"
 #include "actors/accounts/machine/operations.h"
 #include "messages/reasons.h"
 
@@ -54,6 +55,7 @@ std::string changes_of(const EditUser& command) {
   if (command.set_locked) add(command.locked ? "locked" : "unlocked");
   if (command.set_groups) add("groups");
   if (!command.password.empty()) add("password");
+  if (command.by_heads) add("no second factor");
   if (!command.source.empty()) add("source " + command.source);
   return what;
 }
@@ -281,6 +283,8 @@ Result<UserReply> edit_user(PendingRows& rows, const EditUser& command) {
     user->source = command.source;
     DFS_CHECK(bind_user(rows, command.user, *user, command.subject));
   }
+  if (command.by_heads) excuse_from_factor(rows, user->uid);
+  if (!user->source.empty()) DFS_CHECK(drop_factor(rows, user->uid));
   DFS_CHECK(count_admin(rows, was_admin, is_live_admin(*user)));
   DFS_CHECK(end_all(rows, command.user, *user, By::admin));
   rows.put(keys::user(command.user), *user);
@@ -297,6 +301,7 @@ Result<UserReply> delete_user(PendingRows& rows, const DeleteUser& command) {
   DFS_CHECK(end_all(rows, command.user, *user, By::admin));
   auto all = rows.require<UsersRow>(keys::users());
   if (!all) return all.error();
+  DFS_CHECK(drop_factor(rows, user->uid));
   --all->users;
   rows.put(keys::users(), *all);
   rows.erase(keys::user(command.user));
@@ -354,6 +359,11 @@ Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& 
     return true;
   }));
   if (failed) return *failed;
+  DFS_VALUE(list.demands_factor, demands_factor(rows));
+  for (const UserView& user : list.users) {
+    DFS_VALUE(const FactorRow factor, factor_of(rows, user.uid));
+    if (factor.is_on()) list.with_factor.push_back(user.user);
+  }
   return list;
 }
 

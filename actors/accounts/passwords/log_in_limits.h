@@ -17,7 +17,8 @@ struct LogInLimits {
   Throttle users{std::chrono::seconds(10)};
   Throttle sources{std::chrono::seconds(60)};
   RelayedLogIns relayed;
-  std::string guess_salt;  // of the wrong passwords that `relayed` remembers
+  Allowance codes{10, std::chrono::minutes(5)};  // wrong codes of one second factor
+  std::string guess_salt;                        // of the wrong passwords that `relayed` remembers
 
   // Only the first call chooses one.
   void choose_salt(const RandomBytes& random_bytes) {

@@ -13,10 +13,15 @@ class ClientBus : public Bus {
  public:
   ClientBus(Bus& bus, std::string address) : bus_(bus), address_(std::move(address)) {}
 
+  // The audit names this IP address for the requests from now on. Several clients may share a
+  // session, so each says it just before it asks.
+  void speak_for(const std::string& source) { client_.assign(source, 0, source.find('%')); }
+
   const std::string& address() const override { return address_; }
   void set_address(std::string address) override { address_ = std::move(address); }
   Result<void> send(const Link& link, Envelope envelope) override {
     if (envelope.header.from.empty()) envelope.header.from = address_;
+    envelope.header.client = client_;
     return bus_.send(link, std::move(envelope));
   }
   void publish(std::string topic, Envelope envelope) override {
@@ -46,6 +51,7 @@ class ClientBus : public Bus {
  private:
   Bus& bus_;
   std::string address_;
+  std::string client_;
 };
 
 }  // namespace dfs::gateway

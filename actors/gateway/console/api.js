@@ -13,6 +13,8 @@ let on_lost_session = () => {};
 // Why the cluster is away is told with addresses, which help only an administrator.
 function words_for(status, body) {
   if (body?.cause?.reason === "provider-away") return t("provider_away");
+  if (body?.cause?.reason === "code-needed") return t("code_needed");
+  if (body?.cause?.reason === "code") return t("code_wrong");
   if (status === 503 && !is_admin) return t("cluster_away_text");
   return body?.text || t(status === 0 ? "no_connection" : "failed_with", { status });
 }

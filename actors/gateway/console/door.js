@@ -3,7 +3,8 @@
 import { address, get, post, use_session } from "./api.js";
 import { h } from "./dom.js";
 import { looks } from "./frame.js";
-import { change_password, new_password_fields } from "./password.js";
+import { later_parts } from "./load_later.js";
+import { change_password, new_password_fields, offer_code_field } from "./password.js";
 import { logo_address } from "./site.js";
 import { leave_for_provider } from "./provider.js";
 import { t } from "./text.js";
@@ -32,6 +33,12 @@ export function door(enter, sign_up, provider) {
   return main;
 }
 
+const session_for = (is_new, who) => post(address(is_new ? "users" : "session"), who)
+  .catch(async (refusal) => {
+    if (refusal.cause?.reason !== "factor-needed") throw refusal;
+    return (await later_parts())?.add_demanded_factor(who);
+  });
+
 function form_of(is_new, go_on, change, provider) {
   const refused = h("p", { class: "refused", role: "alert" }, provider.refusal);
   const go_outside = () => leave_for_provider().catch(({ message }) => {
@@ -54,7 +61,7 @@ function form_of(is_new, go_on, change, provider) {
 
   async function send(event) {
     event.preventDefault();
-    const { user, password, again } = Object.fromEntries(new FormData(form));
+    const { user, password, again, code } = Object.fromEntries(new FormData(form));
     refused.textContent = is_new && password !== again ? t("passwords_differ") : "";
     if (refused.textContent) return;
     button.disabled = true;
@@ -63,10 +70,12 @@ function form_of(is_new, go_on, change, provider) {
       get(address("welcome")).catch(({ message }) => {
         if (button.disabled) refused.textContent = message;
       });
-      await go_on(await post(address(is_new ? "users" : "session"), { user, password }), password);
+      const session = await session_for(is_new, { user, password, code });
+      if (session) await go_on(session, password);
     } catch (refusal) {
       refused.textContent = refusal.message;
       form.elements.password.select();
+      offer_code_field(refusal, form.elements.password.parentNode);
     }
     button.disabled = false;
   }

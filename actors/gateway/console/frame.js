@@ -3,6 +3,7 @@
 import { address, remove } from "./api.js";
 import { h } from "./dom.js";
 import { icon } from "./icons.js";
+import { later_parts } from "./load_later.js";
 import { menu_button } from "./menu.js";
 import { show_own_quota } from "./own_quota.js";
 import { ask_for_password } from "./password.js";
@@ -35,7 +36,12 @@ export function frame(session, { redraw, renewed, logged_out }) {
         { text: t("own_quota"), icon: "info", run: () => show_own_quota(session) },
         !session.source && { text: t("change_password"), icon: "lock", run: async () => {
           const changed = await ask_for_password();
-          if (changed) renewed(changed);
+          if (changed) renewed(changed, t("password_changed"));
+        } },
+        !session.source && { text: t("second_factor"), icon: "lock", run: async () => {
+          const changed = await (await later_parts())?.manage_factor(session)
+            .catch(({ message }) => { toast(message, { bad: true }); });
+          if (changed) renewed(changed, t("factor_is_on"));
         } },
         { text: t("log_out"), icon: "logout", run: () => log_out(logged_out) },
       ].filter(Boolean)));

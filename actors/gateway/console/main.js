@@ -91,7 +91,7 @@ function draw() {
   if (session.admin) later_parts().then((parts) => parts?.watch_health(health, signal));
   document.body.replaceChildren(
     frame(session, { redraw: draw, logged_out,
-      renewed: (changed) => { enter(changed); toast(t("password_changed")); } }),
+      renewed: (changed, news) => { enter(changed); toast(news); } }),
     health, main, uploads_panel(), toasts());
   show();
 }

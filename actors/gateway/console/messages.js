@@ -59,6 +59,10 @@ export const messages = {
   // Log-in
   change: ["Change", "更改"],
   change_password: ["Change password", "更改密码"],
+  code_needed: ["Type the code of your app, or one for recovery.", "请输入应用的验证码或恢复码。"],
+  code_wrong: ["This code is wrong, or was used already.", "验证码错误或已被使用。"],
+  factor_code: ["Code", "验证码"],
+  second_factor: ["Second factor", "双重验证"],
   go_on: ["Continue", "继续"],
   have_account: ["I have an account", "我已有账户"],
   log_in: ["Log in", "登录"],

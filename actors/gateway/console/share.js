@@ -46,7 +46,7 @@ function share_by_link(path) {
   async function make(event) {
     event.preventDefault();
     try {
-      const link = await post(address("link", path), { password: password.value,
+      const link = await post(address("link", path), { password: password.value || undefined,
         expires_ms: new Date(`${until.value}T23:59:59`).getTime(),
         visits_max: Number(visits.value) });
       fill(box, h("p", {}, t("share_made", { until: moment(link.expires_ms) })),

@@ -32,6 +32,12 @@ export function turn_sign_up(open) {
     send: () => put(address("sign-up"), { open }) });
 }
 
+export function turn_factor_demand(on) {
+  const key = on ? "demand_factor" : "waive_factor";
+  return ask_for({ title: t(key), text: t(`${key}_text`), button: t(key),
+    send: () => (on ? put : remove)(address("factor-demand")) });
+}
+
 // For a menu.
 export function actions_on_user(person, quota, changed) {
   const { user, uid, role, locked, source, groups, group_names = groups } = person;
@@ -59,6 +65,8 @@ export function actions_on_user(person, quota, changed) {
     !source && action("new_first_password", "edit", {
       fields: text_field("password", t("first_password")),
       send: ({ password }) => patch(url_of(user), { password }) }),
+    person.has_factor && action("reset_factor", "lock", { text: t("reset_factor_text"),
+      send: () => remove(address(`factors/${encodeURIComponent(user)}`)) }),
     locked ? action("unlock_user", "lock", { text: t("unlock_user_text"),
       send: () => patch(url_of(user), { state: "open" }) })
       : action("lock_user", "lock", { send: () => patch(url_of(user), { state: "locked" }) }),

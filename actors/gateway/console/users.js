@@ -8,14 +8,18 @@ import { menu_button } from "./menu.js";
 import { name_in, pill } from "./names.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
-import { actions_on_user, add_service_user, add_user, turn_sign_up } from "./user_actions.js";
+import { actions_on_user, add_service_user, add_user, turn_factor_demand,
+  turn_sign_up } from "./user_actions.js";
 import { import_users } from "./user_import.js";
 import { pager, page_start, seldom } from "./views.js";
 
 export async function users_view(signal, again) {
-  const [{ users, more, sign_up, outside = [] }, { quotas }] = await Promise.all(
+  const [page, { quotas }] = await Promise.all(
     [get(address("users", "", { after: page_start(signal) }), signal),
       get(address("quotas"), signal)]);
+  const { more, sign_up, outside = [], with_factor = [], demands_factor } = page;
+  const users = page.users.map((each) =>
+    ({ ...each, has_factor: with_factor.includes(each.user) }));
   const usage = seldom(address("usage/users", "", { after: page_start(signal) }), signal, again);
   const uses = new Map(usage?.users.map((each) => [each.uid, each]));
   const has_left = ({ user }) => outside.some((each) => each.user === user && each.left);
@@ -26,11 +30,14 @@ export async function users_view(signal, again) {
         t("add_user")),
       h("button", { onclick: add_service_user }, t("add_service_user")),
       h("button", { onclick: () => import_users().then(again) }, t("import_users")),
+      h("button", { onclick: () => turn_factor_demand(!demands_factor).then(again) },
+        t(demands_factor ? "waive_factor" : "demand_factor")),
       h("button", { onclick: () => turn_sign_up(!sign_up).then(again) },
         t(sign_up ? "close_sign_up" : "open_sign_up"))),
     h("p", { class: "faint" }, t(sign_up ? "sign_up_open" : "sign_up_closed")),
     table(t("users"), [
       [t("user"), (user) => [h("b", {}, user.user),
+        user.has_factor && h("div", { class: "faint" }, t("second_factor")),
         Boolean(user.source) && h("span", { class: "faint" }, ` ${user.source.toUpperCase()}`)]],
       [t("role"), (user) => t(`is_${name_in("person", user.role)}`)],
       [t("user_number"), (user) => user.uid],
@@ -43,7 +50,7 @@ export async function users_view(signal, again) {
       [t("actions"), (user) => menu_button({ label: t("more_about", { name: user.user }),
         icon: "more", quiet: true }, () => actions_on_user(user, quota_of(user), again))],
     ], users, (user) => [user.user, user.role, user.locked, has_left(user), user.group_names,
-      quota_of(user)?.bytes, quota_of(user)?.files]),
+      user.has_factor, quota_of(user)?.bytes, quota_of(user)?.files]),
     pager(signal, more && users.at(-1).user, again),
   ];
 }

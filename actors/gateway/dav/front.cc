@@ -63,7 +63,9 @@ Answered Front::serve(DavRequest& request) {
   }
   DFS_CO_VALUE(call.path, path_below_root(call.request->path));
   DFS_AWAIT_VALUE(call.session, logins_.session_of(call.request));
-  call.lock = locks_.options_for(call.session->user);
+  call.session->bus.speak_for(call.request->source);
+  DFS_CO_CHECK(call.request->take_share(call.session->party_of(*call.request)));
+  call.lock = locks_.options_for(call.session->uid);
   const auto find = method->sees_way ? find_resource_or_way : find_resource;
   DFS_AWAIT_VALUE(request.resource, find(*call.session, call.path));
   if (method->needs_target && !request.resource.target) {

@@ -44,7 +44,7 @@ Result<void> check_may_hold(const Session& session, const std::string& path) {
 Result<HttpResponse> refresh_lock(DavRequest& request) {
   for (const LockHandle& lock : request.locks.covering(request.resource.content())) {
     if (!request.tokens.contains(lock->token)) continue;
-    if (lock->session->user != request.session().user) break;
+    if (lock->session->uid != request.session().uid) break;
     DFS_CHECK(check_may_hold(request.session(), lock->path));
     lock->ends = end_of_lock(request);
     return lock_response(200, lock, request);
@@ -129,7 +129,7 @@ Answered unlock_resource(DavRequest& request) {
   const std::vector<LockHandle> locks = request.locks.covering(request.resource.content());
   for (const LockHandle& lock : locks) {
     if (shown != "<" + lock->token + ">" && shown != lock->token) continue;
-    if (lock->session->user != request.call.session->user) {
+    if (lock->session->uid != request.call.session->uid) {
       co_return Error{Code::denied, "the lock is that of " + lock->session->user};
     }
     DFS_CO_CHECK(check_may_hold(request.session(), lock->path));

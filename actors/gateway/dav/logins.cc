@@ -2,6 +2,7 @@
 
 #include "actors/gateway/http/forms.h"
 #include "messages/crypto/hashes.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway::dav {
 
@@ -38,6 +39,11 @@ Task<Result<std::shared_ptr<Session>>> Logins::log_in(std::string source, std::s
   } turn{*this, hash};
   under_way_.insert(hash);
   const Result<TicketReply> ticket = DFS_AWAIT(sessions_.log_in(source, request));
+  if (!ticket && (ticket.error().has_reason(reason::kCodeNeeded) ||
+                  ticket.error().has_reason(reason::kFactorNeeded))) {
+    co_return Error{Code::login_needed,
+                    "WebDAV cannot ask for your second factor; give a token as the password"};
+  }
   if (!ticket) co_return ticket.code() == Code::denied ? wrong : ticket.error();
   co_return sessions_.begin_for_password(hash, *ticket);
 }

@@ -22,7 +22,7 @@ const std::string& lock_root(const ActiveLock& lock, const Resource& resource) {
 }  // namespace
 
 Result<void> DavRequest::check_tokens(const Identity& changed, Reach reach) const {
-  return locks.check(changed, reach, call.session->user, tokens);
+  return locks.check(changed, reach, call.session->uid, tokens);
 }
 
 Task<Result<void>> DavRequest::check_unlocked(Identity changed, Reach reach) const {

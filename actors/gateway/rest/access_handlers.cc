@@ -3,6 +3,7 @@
 #include "actors/client/trees/access_lists.h"
 #include "actors/client/trees/sharing.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/strict_body.h"
 #include "actors/gateway/rest/views.h"
 #include "messages/encoding/hex.h"
 
@@ -59,7 +60,7 @@ Answered show_access(Call call) {
 
 Answered change_access(Call call) {
   Client& client = call.client();
-  DFS_AWAIT_VALUE(const AccessOrder order, body_as<AccessOrder>(call));
+  DFS_AWAIT_VALUE(const AccessOrder order, strict_body_as<AccessOrder>(call));
   DFS_AWAIT_VALUE(const trees::ShareTarget target, target_of_order(client, order));
   std::optional<uint32_t> rights;
   if (order.right != "none")

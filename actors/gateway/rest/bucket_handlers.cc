@@ -1,6 +1,7 @@
 // The buckets of S3: their list, their beginning and end, and their plain settings.
 #include "actors/client/list_buckets.h"
 #include "actors/gateway/rest/bucket_door.h"
+#include "actors/gateway/rest/strict_body.h"
 #include "actors/gateway/rest/team_views.h"
 #include "actors/gateway/rest/views.h"
 #include "messages/doors/bucket_owners.h"
@@ -64,7 +65,7 @@ s3::OwnerOrder order_for_encryption(bool on) {
 }  // namespace
 
 Answered add_bucket(Call call) {
-  DFS_AWAIT_VALUE(const NewBucketOrder order, body_as<NewBucketOrder>(call));
+  DFS_AWAIT_VALUE(const NewBucketOrder order, strict_body_as<NewBucketOrder>(call));
   const s3::OwnerDoor door = door_to_bucket(call);
   DFS_AWAIT_OK(door.create(order.object_lock));
   const s3::OwnerOrder versioning = order_for_versioning(true);
@@ -82,7 +83,7 @@ Answered show_bucket(Call call) {
 }
 
 Answered configure_bucket(Call call) {
-  DFS_AWAIT_VALUE(const BucketOrder order, body_as<BucketOrder>(call));
+  DFS_AWAIT_VALUE(const BucketOrder order, strict_body_as<BucketOrder>(call, "bytes files"));
   const s3::OwnerDoor door = door_to_bucket(call);
   DFS_AWAIT_OK(door.describe());
   const SetBucketQuota quota{door.path(), order.bytes, order.files};

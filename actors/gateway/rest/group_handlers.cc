@@ -2,6 +2,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/groups.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/strict_body.h"
 #include "actors/gateway/rest/views.h"
 
 namespace dfs::gateway {
@@ -29,7 +30,7 @@ Answered add_group(Call call) {
 }
 
 Answered change_group(Call call) {
-  DFS_AWAIT_VALUE(const GroupOrder order, body_as<GroupOrder>(call));
+  DFS_AWAIT_VALUE(const GroupOrder order, strict_body_as<GroupOrder>(call));
   ChangeGroup request{GroupAction::rename, call.name, {}, order.name};
   if (!order.add.empty()) request = {GroupAction::add_members, call.name, order.add};
   if (!order.remove.empty()) request = {GroupAction::remove_members, call.name, order.remove};

@@ -43,7 +43,12 @@ struct Call {
   bool secure = false;                                     // it came over TLS
   bool visitor = false;                                    // it came by a shared link
 
-  Client& client() const { return session->client; }
+  Client& client() const { return client_of(*session); }
+  Client& guest() const { return client_of(*sessions->guest()); }  // it shows no ticket
+  Client& client_of(Session& asking) const {
+    asking.bus.speak_for(request->source);
+    return asking.client;
+  }
 };
 // A handler returns its errors. The front turns them into responses.
 using Answered = Task<Result<HttpResponse>>;

@@ -2,6 +2,7 @@
 #include "actors/client/ask.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/strict_body.h"
 #include "actors/gateway/rest/views.h"
 #include "actors/gateway/rest/visitors.h"
 #include "messages/crypto/ticket_text.h"
@@ -40,8 +41,7 @@ Task<Result<Visit>> begin_visit(Call call, std::string password) {
     OpenShare request{call.name, Blob{std::move(password)}, Blob{proof ? *proof : ""}};
     if (const auto basic = call.request->credentials()) request.password.bytes = basic->second;
     if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
-    DFS_AWAIT_VALUE(const OpenedShare opened,
-                    ask_within(call.sessions->guest()->client, request, Duration::zero()));
+    DFS_AWAIT_VALUE(const OpenedShare opened, ask_within(call.guest(), request, Duration::zero()));
     ticket = ticket_text(opened.ticket.bytes);
     visit.expires_ms = opened.expires_ms;
     visit.cookie = std::string(kVisitCookie) + "=" + ticket_text(opened.visit.bytes) +
@@ -94,7 +94,7 @@ Answered list_visited(Visit visit) {
 }  // namespace
 
 Answered make_link(Call call) {
-  DFS_AWAIT_VALUE(const LinkOrder order, body_as<LinkOrder>(call));
+  DFS_AWAIT_VALUE(const LinkOrder order, strict_body_as<LinkOrder>(call, "password visits_max"));
   DFS_AWAIT_VALUE(const std::string path, call.client().resolve(ResolvePath{call.path}));
   DFS_AWAIT_OK(call.client().stat(path));
   const AddShare request{ticket_text(secure_random(kShareCodeBytes * 6 / 8)), path,

@@ -3,6 +3,7 @@
 #include "actors/client/maintenance.h"
 #include "actors/gateway/rest/admin_views.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/strict_body.h"
 
 namespace dfs::gateway {
 
@@ -28,7 +29,8 @@ Answered answer_with_disks(Call call, ControlDisk request) {
 }  // namespace
 
 Answered make_invitation(Call call) {
-  DFS_AWAIT_VALUE(const InvitationOrder order, body_as<InvitationOrder>(call));
+  DFS_AWAIT_VALUE(const InvitationOrder order,
+                  strict_body_as<InvitationOrder>(call, "uses lasts_ms allows_head"));
   if (order.uses == 0 || order.lasts_ms == 0) {
     co_return Error{Code::invalid, "uses and lasts_ms must be above 0"};
   }

@@ -67,8 +67,8 @@ Task<void> make_home(const Call& call, const TicketReply& ticket) {
 
 Answered log_in(Call call) {
   DFS_AWAIT_VALUE(const Credentials who, body_as<Credentials>(call));
-  DFS_AWAIT_VALUE(const TicketReply ticket,
-                  call.sessions->log_in(call.request->source, LogIn{who.user, Blob{who.password}}));
+  const LogIn request{who.user, Blob{who.password}, who.code};
+  DFS_AWAIT_VALUE(const TicketReply ticket, call.sessions->log_in(call.request->source, request));
   co_return DFS_AWAIT(let_in(call, ticket));
 }
 
@@ -87,7 +87,7 @@ Answered finish_oidc(Call call) {
 // All other sessions of the user end with it; here a new one begins.
 Answered change_password(Call call) {
   DFS_AWAIT_VALUE(const NewPassword wanted, body_as<NewPassword>(call));
-  const ChangePassword request{Blob{wanted.old_password}, Blob{wanted.new_password}};
+  const ChangePassword request{Blob{wanted.old_password}, Blob{wanted.new_password}, wanted.code};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
   DFS_AWAIT_VALUE(const TicketReply ticket, call.client().change_password(request));
   call.sessions->end(call.session);

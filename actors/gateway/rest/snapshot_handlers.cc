@@ -2,6 +2,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/snapshot_lists.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/strict_body.h"
 #include "actors/gateway/rest/team_views.h"
 #include "messages/crypto/hashes.h"
 #include "messages/encoding/hex.h"
@@ -79,7 +80,7 @@ Answered list_folder_schedules(Call call) {
 }
 
 Answered set_folder_schedule(Call call) {
-  DFS_AWAIT_VALUE(const ScheduleOrder order, body_as<ScheduleOrder>(call));
+  DFS_AWAIT_VALUE(const ScheduleOrder order, strict_body_as<ScheduleOrder>(call, "keep"));
   DFS_CO_VALUE(const std::string path, path_of_text(order.path));
   const SetSnapshotSchedule request{path, order.keep};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};

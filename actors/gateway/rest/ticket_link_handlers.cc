@@ -1,6 +1,7 @@
 // Links whose address is a ticket. Programs use them; the console makes those of link_handlers.cc.
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/strict_body.h"
 #include "actors/gateway/rest/views.h"
 #include "actors/gateway/rest/visitors.h"
 #include "messages/crypto/ticket_text.h"
@@ -46,7 +47,7 @@ Answered show_shared(Call call, std::string ticket, std::string address) {
 // The link holds a ticket for this one thing, so that it works wherever a gateway is, until it ends
 // or `dfsctl token remove` ends it.
 Answered share_entry(Call call) {
-  DFS_AWAIT_VALUE(const ShareOrder order, body_as<ShareOrder>(call));
+  DFS_AWAIT_VALUE(const ShareOrder order, strict_body_as<ShareOrder>(call));
   const int64_t lasts_ms = order.expires_ms - call.session->bus.wall_ms();
   const AddServiceToken request{"", kLinkTokenLabel + name_in(call.path), call.path, true,
                                 lasts_ms};

@@ -4,6 +4,7 @@
 #include "actors/client/usage.h"
 #include "actors/gateway/http/text.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/strict_body.h"
 #include "actors/gateway/rest/views.h"
 #include "messages/encoding/hex.h"
 #include "messages/path_text.h"
@@ -45,7 +46,7 @@ Answered name_users(Call call) {
 }
 
 Answered add_user(Call call) {
-  DFS_AWAIT_VALUE(const UserOrder order, body_as<UserOrder>(call));
+  DFS_AWAIT_VALUE(const UserOrder order, strict_body_as<UserOrder>(call));
   if (!order.state.empty() || order.set_groups || !order.group_names.empty() ||
       !order.name.empty()) {
     co_return Error{Code::invalid, "a new user has only password and role; PATCH sets the rest"};
@@ -64,7 +65,7 @@ Answered add_user(Call call) {
 }
 
 Answered change_user(Call call) {
-  DFS_AWAIT_VALUE(const UserOrder order, body_as<UserOrder>(call));
+  DFS_AWAIT_VALUE(const UserOrder order, strict_body_as<UserOrder>(call));
   if (order.service) co_return Error{Code::invalid, "service is only for a new user"};
   DFS_AWAIT_VALUE(std::vector<uint32_t> groups, group_numbers(call.client(), order.group_names));
   groups.insert(groups.begin(), order.groups.begin(), order.groups.end());
@@ -106,7 +107,7 @@ Answered list_quotas(Call call) {
 }
 
 Answered set_quota(Call call) {
-  DFS_AWAIT_VALUE(const QuotaOrder order, body_as<QuotaOrder>(call));
+  DFS_AWAIT_VALUE(const QuotaOrder order, strict_body_as<QuotaOrder>(call, "bytes files"));
   DFS_CO_VALUE(const std::string path, path_of_text(order.path));
   const bool limits = order.bytes != 0 || order.files != 0;
   const SetQuota request{path, order.uid, !limits, limits, order.bytes, limits, order.files};

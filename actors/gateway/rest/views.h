@@ -51,14 +51,16 @@ struct WelcomeView {
 struct NewPassword {
   std::string old_password;
   std::string new_password;
-  DFS_FIELDS(old_password, new_password)
+  std::string code = {};  // of the second factor
+  DFS_FIELDS(old_password, new_password, code)
 };
 
 struct Credentials {
   std::string user;
   std::string password;
+  std::string code = {};  // of the second factor
   const char* invalid() const { return user.empty() ? "user is missing" : nullptr; }
-  DFS_FIELDS(user, password)
+  DFS_FIELDS(user, password, code)
 };
 
 struct EntryView {

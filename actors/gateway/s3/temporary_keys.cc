@@ -13,6 +13,11 @@ namespace {
 
 constexpr size_t kRequestBytesMax = 32 * 1024;
 constexpr int64_t kUsualKeyMs = 3'600'000;
+// A misspelt parameter might be a limit. Those with a star are lists, or parts of a signature.
+constexpr const char* kStsParameters =
+    "Action Version DurationSeconds Policy RoleArn RoleSessionName WebIdentityToken "
+    "WebIdentityAccessToken ProviderId ExternalId SourceIdentity TokenRevokeType Tags* "
+    "TransitiveTagKeys* ProvidedContexts* X-Amz-*";
 
 // From the query and from the body.
 Result<Metadata> parameters_of(const HttpRequest& request, std::string body) {
@@ -31,6 +36,13 @@ Result<Metadata> parameters_of(const HttpRequest& request, std::string body) {
   if (value_in(parameters, "PolicyArns").empty()) parameters.erase("PolicyArns");
   for (const auto& [name, value] : parameters) {
     if (is_among(name, "PolicyArns* SerialNumber TokenCode")) return not_implemented(encoded(name));
+    if (!name.empty() && !is_among(name, kStsParameters)) {
+      return fault("InvalidArgument",
+                   "STS has no parameter " + encoded(name) + "; check its spelling");
+    }
+    if (value.empty() && is_among(name, "Policy DurationSeconds")) {
+      return fault("InvalidArgument", name + " is empty; give it a value, or leave it out");
+    }
   }
   return parameters;
 }

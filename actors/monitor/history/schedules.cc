@@ -6,8 +6,10 @@
 
 #include "actors/monitor/history/periods.h"
 #include "actors/monitor/history/snapshots.h"
-#include "actors/monitor/rows/fair_share.h"
+#include "actors/monitor/tree/anchors.h"
 #include "actors/monitor/tree/tree.h"
+#include "messages/fair_share.h"
+#include "messages/feature_levels.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -29,8 +31,9 @@ struct ScheduleRow {
   std::vector<uint32_t> groups = {};
   bool admin = false;
   int64_t last_ms = 0;
-  bool has_surplus = false;  // one command could not delete all that it keeps no longer
-  DFS_FIELDS(id, counts, by, uid, gid, groups, admin, last_ms, has_surplus)
+  bool has_surplus = false;         // one command could not delete all that it keeps no longer
+  std::vector<Anchor> anchor = {};  // one, from feature level 12 on
+  DFS_FIELDS(id, counts, by, uid, gid, groups, admin, last_ms, has_surplus, anchor)
 
   KeptPeriods keep() const {
     KeptPeriods::Counts all = {};
@@ -119,10 +122,37 @@ bool is_of_table(const Error& error) {
   return error.code == Code::corrupt || error.code == Code::io_error;
 }
 
+// An administrator may set a schedule first, and give the directory to its user then.
+Result<bool> has_changed_hands(Rows& rows, const std::string& path, const ScheduleRow& row) {
+  if (row.anchor.empty()) return false;
+  DFS_VALUE(const std::optional<Occupant> now, occupant_of(rows, path));
+  if (!now) return false;
+  const Anchor& former = row.anchor.front();
+  const bool was_to_give = row.admin && (former.owner == kAdminUid || former.owner == row.uid);
+  return !now->is_at(former) || (now->anchor.owner != former.owner && !was_to_give);
+}
+
+Result<SnapshotRow> draft_scheduled(Rows& rows, const std::string& path, const ScheduleRow& row) {
+  DFS_VALUE(const bool is_of_other, has_changed_hands(rows, path, row));
+  if (!is_of_other) return draft_snapshot(rows, path, row.setter());
+  return Error{Code::denied,
+               shown(path) + " was replaced or has another owner; set its schedule again"};
+}
+
+// When the schedule made the oldest snapshot that it still has; INT64_MAX without one.
+Result<int64_t> first_snapshot_ms(VersionedRows& rows, const std::string& path, LogIndex id) {
+  DFS_VALUE(const std::vector<LogIndex> all, snapshots_of_path(rows, path));
+  for (const LogIndex index : all) {
+    DFS_VALUE(const SnapshotRow row, rows.require<SnapshotRow>(keys::snapshot(index)));
+    if (row.schedule == id) return row.created_ms;
+  }
+  return int64_t{INT64_MAX};
+}
+
 // A directory that is gone, or that belongs to another user now, gets no snapshot.
 Result<std::string> trouble_of_schedule(Rows& rows, const std::string& path,
                                         const ScheduleRow& row) {
-  const Result<SnapshotRow> draft = draft_snapshot(rows, path, row.setter());
+  const Result<SnapshotRow> draft = draft_scheduled(rows, path, row);
   if (draft) return std::string();
   if (is_of_table(draft.error())) return draft.error();
   return draft.error().text;
@@ -136,7 +166,12 @@ Result<SnapshotScheduled> set_snapshot_schedule(VersionedRows& rows,
   const std::string key = schedule_key(request.path);
   DFS_CHECK(check_changes(who, request.path));
   if (!request.keep.is_empty()) DFS_CHECK(draft_snapshot(rows, request.path, who));
-  DFS_VALUE(const auto known, rows.get<ScheduleRow>(key));
+  DFS_VALUE(auto known, rows.get<ScheduleRow>(key));
+  if (known && !request.keep.is_empty()) {
+    // The schedule of a successor is a new one. It deletes no snapshot of the former directory.
+    DFS_VALUE(const bool is_of_other, has_changed_hands(rows, request.path, *known));
+    if (is_of_other) known.reset();
+  }
   if (known) DFS_CHECK(check_may_change_schedule(who, *known, request.path));
   if (request.keep.is_empty()) {
     if (!known) return error_at(Code::not_found, "there is no schedule of", request.path);
@@ -146,6 +181,11 @@ Result<SnapshotScheduled> set_snapshot_schedule(VersionedRows& rows,
   }
   if (!known) DFS_CHECK(check_room_for_schedule(rows));
   const KeptPeriods::Counts counts = request.keep.counts();
+  std::vector<Anchor> anchor;
+  if (rows.level() >= kFencingLevel) {
+    DFS_VALUE(const std::optional<Occupant> now, occupant_of(rows, request.path));
+    if (now) anchor.push_back(now->anchor);
+  }
   rows.put(key, ScheduleRow{known ? known->id : rows.index(),
                             {counts.begin(), counts.end()},
                             who.user,
@@ -153,9 +193,23 @@ Result<SnapshotScheduled> set_snapshot_schedule(VersionedRows& rows,
                             who.gid,
                             who.groups,
                             who.admin,
-                            known ? known->last_ms : 0});
+                            known ? known->last_ms : 0,
+                            false,
+                            std::move(anchor)});
   rows.note("snapshot-schedule-set", {{"path", request.path}, {"keep", request.keep.text()}});
   return SnapshotScheduled{rows.receipt()};
+}
+
+Result<void> anchor_stored_schedules(VersionedRows& rows) {
+  DFS_VALUE(PathSchedules all, schedules_after(rows, "", SIZE_MAX));
+  for (auto& [path, row] : all) {
+    if (!row.anchor.empty()) continue;
+    DFS_VALUE(const std::optional<Occupant> now, occupant_of(rows, path));
+    DFS_VALUE(const int64_t since_ms, first_snapshot_ms(rows, path, row.id));
+    row.anchor.push_back(now && !now->is_of_successor(row.uid, since_ms) ? now->anchor : Anchor());
+    rows.put(schedule_key(path), row);
+  }
+  return {};
 }
 
 // A schedule deletes only after it has made a snapshot. One that deletes needs no more room.
@@ -167,7 +221,7 @@ Result<Pruned> follow_schedule(VersionedRows& rows, const FollowSchedule& comman
   rows.act_as(schedule->setter());
   DFS_VALUE(std::vector<Snapshot> surplus, surplus_of(rows, command.path, *schedule, adds));
   if (adds) {
-    DFS_VALUE(SnapshotRow row, draft_snapshot(rows, command.path, rows.requester()));
+    DFS_VALUE(SnapshotRow row, draft_scheduled(rows, command.path, *schedule));
     if (surplus.empty()) DFS_CHECK(check_room_for_snapshot(rows));
     row.name = scheduled_name(rows);
     row.schedule = schedule->id;

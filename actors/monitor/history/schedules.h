@@ -1,4 +1,5 @@
-// Schedules of snapshots. A schedule belongs to a path, and acts with the rights of who has set it.
+// Schedules of snapshots. A schedule belongs to a directory at a path, and acts with the rights of
+// who has set it.
 #pragma once
 
 #include <string>
@@ -14,6 +15,8 @@ namespace dfs {
 Result<SnapshotScheduled> set_snapshot_schedule(VersionedRows& rows,
                                                 const SetSnapshotSchedule& request);
 Result<Pruned> follow_schedule(VersionedRows& rows, const FollowSchedule& command);
+// For those of earlier releases, when the heads reach feature level 12.
+Result<void> anchor_stored_schedules(VersionedRows& rows);
 
 // Questions.
 Result<SnapshotScheduleList> list_snapshot_schedules(Rows& rows,

@@ -6,6 +6,7 @@
 #include "actors/client/recovery/restore_heads.h"
 #include "actors/disk/posix_disk.h"
 #include "cli/commands.h"
+#include "cli/commands/with_code.h"
 #include "cli/local/key_copy.h"
 #include "cli/terminal/passwords.h"
 #include "cli/views/check_view.h"
@@ -138,12 +139,11 @@ void print_restored(Context& context, const RestoreSummary& summary, bool dry_ru
 
 // A log-in needs the users of the head. So this step comes in the middle of a restore.
 Result<void> log_in_again(Context& context, const RestoreCommand& command) {
-  DFS_VALUE(const std::string password,
-            PasswordSource(command.password_file).next("password of " + command.user));
+  PasswordSource source(command.password_file);
+  DFS_VALUE(const std::string password, source.next("password of " + command.user));
   const LogIn request{command.user, {password}};
   if (const char* why = request.invalid()) return Error{Code::usage, why};
-  DFS_VALUE(const TicketReply session, context.session().run<TicketReply>(
-                                           [&](Client& client) { return client.log_in(request); }));
+  DFS_VALUE(const TicketReply session, log_in_with_code(context, source, request));
   return context.keep_ticket(session);
 }
 

@@ -7,6 +7,7 @@
 
 #include "broker/head_book.h"
 #include "cli/commands.h"
+#include "cli/commands/with_code.h"
 #include "cli/local/broker_doors.h"
 #include "cli/local/client_file.h"
 #include "cli/local/introduction.h"
@@ -105,8 +106,8 @@ Result<TicketReply> log_in_at(Context& context, const ClusterCard& card,
   std::string user = choice.user;
   if (user.empty() && can_ask(context)) user = answer_to("user [admin]: ");
   if (user.empty()) user = kAdminName;
-  DFS_VALUE(const std::string password,
-            PasswordSource(choice.password_file).next("password of " + user));
+  PasswordSource source(choice.password_file);
+  DFS_VALUE(const std::string password, source.next("password of " + user));
   const LogIn request{user, {password}};
   if (const char* why = request.invalid()) return Error{Code::usage, why};
   context.options.brokers = card.brokers;
@@ -115,7 +116,7 @@ Result<TicketReply> log_in_at(Context& context, const ClusterCard& card,
   // A restore may have brought back a key that this client had stopped trusting.
   open_head_book(card.brokers, context.options.security.get(), {context.options.ticket_directory})
       ->forget_keys();
-  return context.session().run<TicketReply>([&](Client& client) { return client.log_in(request); });
+  return log_in_with_code(context, source, request);
 }
 
 int connect_client(Context& context, const ConnectChoice& choice) {

@@ -2,6 +2,7 @@
 
 #include "cli/commands.h"
 #include "cli/commands/users/homes.h"
+#include "cli/commands/with_code.h"
 #include "cli/local/ticket_store.h"
 #include "cli/terminal/passwords.h"
 #include "cli/views/tokens_view.h"
@@ -104,9 +105,9 @@ int log_in(Context& context, const LoginOptions& options, bool sign_up) {
   const char* const why =
       sign_up ? SignUp{options.user, secret}.invalid() : LogIn{options.user, secret}.invalid();
   if (why != nullptr) return context.fail("", Error{Code::usage, why});
-  auto session = context.session().run<TicketReply>([&](Client& client) {
-    return sign_up ? client.sign_up({options.user, secret}) : client.log_in({options.user, secret});
-  });
+  const auto enrol = [&](Client& client) { return client.sign_up({options.user, secret}); };
+  auto session = sign_up ? context.session().run<TicketReply>(enrol)
+                         : log_in_with_code(context, source, {options.user, secret});
   if (sign_up && session.code() == Code::exists) {
     return finish_sign_up(context, options, secret, session.error());
   }
@@ -144,8 +145,10 @@ int change_password(Context& context, const LoginOptions& options) {
   if (const char* why = request.invalid()) {
     return context.fail("", Error{Code::usage, why});
   }
-  auto session = context.session().run<TicketReply>(
-      [&](Client& client) { return client.change_password(request); });
+  auto session = with_code(source, request, [&](const ChangePassword& whole) {
+    return context.session().run<TicketReply>(
+        [&](Client& client) { return client.change_password(whole); });
+  });
   if (!session) return context.fail("", session.error());
   if (!context.json()) {
     for (const std::string& line : ended_lines(session->ended)) context.say(line);

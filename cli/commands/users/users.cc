@@ -51,8 +51,9 @@ std::string state_text(const UserView& user, const OutsideUser* outside) {
   return text;
 }
 
-std::string user_json(const UserView& user, const OutsideUser* outside) {
+std::string user_json(const UserView& user, const OutsideUser* outside, bool has_factor) {
   std::string line = to_json(user);
+  if (has_factor) line.insert(line.size() - 1, ",\"second_factor\":true");
   return outside == nullptr ? line
                             : line.insert(line.size() - 1, ",\"outside\":" + to_json(*outside));
 }
@@ -76,13 +77,16 @@ int list_users(Context& context) {
     for (const UserView& user : page->users) {
       const auto found = std::ranges::find(page->outside, user.user, &OutsideUser::user);
       const OutsideUser* const outside = found == page->outside.end() ? nullptr : &*found;
+      const bool has_factor = std::ranges::count(page->with_factor, user.user) != 0;
       if (context.json()) {
-        context.print(user_json(user, outside));
+        context.print(user_json(user, outside, has_factor));
         continue;
       }
+      std::string state = state_text(user, outside);
+      if (has_factor) state += state.empty() ? "second factor" : ", second factor";
       table.add({user.user, std::to_string(user.uid), groups_text(user), name_of(user.role),
                  std::to_string(user.sessions), std::to_string(user.failures),
-                 user.login_ms == 0 ? "-" : human_time(user.login_ms), state_text(user, outside)});
+                 user.login_ms == 0 ? "-" : human_time(user.login_ms), state});
     }
     open = page->sign_up;
     if (!page->more || page->users.empty()) break;
@@ -249,7 +253,23 @@ int set_role(Context& context, const UserOptions& options) {
   return change(context, request, std::string("is ") + name_of(request.role) + " now");
 }
 
+Result<bool> is_leaver(Context& context, const std::string& name) {
+  const ListUsers request{{}, 1, normal_user(name)};
+  DFS_VALUE(const UserList page,
+            context.session().run<UserList>([&](Client& client) { return client.users(request); }));
+  return std::ranges::any_of(page.outside, [&](const OutsideUser& each) {
+    return each.user == request.from && each.left;
+  });
+}
+
 int set_source(Context& context, const UserOptions& options) {
+  const Result<bool> has_left = is_leaver(context, options.user);
+  if (!has_left) return context.fail("", has_left.error());
+  if (*has_left) {
+    context.warn(
+        options.user + " has left. The person with this " + (options.id.empty() ? "name" : "id") +
+        " gets all their files. If that is somebody else, run: dfsctl user remove " + options.user);
+  }
   ChangeUser request;
   request.user = options.user;
   request.source = options.source;

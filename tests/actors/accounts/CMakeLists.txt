@@ -1,5 +1,6 @@
 dfs_test_suite(accounts
   access_keys_test.cc
+  factor_test.cc
   following_test.cc
   log_in_shares_test.cc
   password_forms_test.cc

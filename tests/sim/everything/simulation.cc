@@ -10,6 +10,7 @@
 #include "tests/sim/everything/exile.h"
 #include "tests/sim/everything/folder_drill.h"
 #include "tests/sim/everything/health_drill.h"
+#include "tests/sim/everything/persons_drill.h"
 #include "tests/sim/everything/safety_watch.h"
 #include "tests/sim/everything/set_up.h"
 #include "tests/sim/everything/thief.h"
@@ -84,6 +85,7 @@ class Run {
     }
     if (!is_healthy() || !stage_.must("making the pools", make_pools(stage_)) || !is_healthy() ||
         !has_no_finding(stage_) || !stage_.must("making the tree", make_tree(stage_, operator_)) ||
+        !stage_.must("adding a factor and a link", prepare_persons(stage_)) ||
         !stage_.must("seating the users", seat_users())) {
       return false;
     }
@@ -305,6 +307,7 @@ class Run {
       return false;
     }
     if (drill_ && !stage_.must("bringing the folders back", folders_.judge())) return false;
+    if (!stage_.must("trying the factor and the link", judge_persons(stage_))) return false;
     return stage_.must("waiting for the end of the jobs", await_end_of_jobs(stage_)) &&
            check_promises() && check_counts() && try_health() && harm_bucket() && lose_blocks() &&
            stage_.must("freeing all space", empty_cluster(stage_)) && is_healthy() &&

@@ -1,0 +1,59 @@
+#include "tests/sim/everything/persons_drill.h"
+
+#include "actors/accounts/passwords/one_time_codes.h"
+#include "actors/client/ask.h"
+#include "messages/doors/shares.h"
+#include "messages/teams/second_factor.h"
+
+namespace dfs::sim::everything {
+
+namespace {
+
+constexpr const char* kGuardedSecret = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ";
+constexpr const char* kLinkedPath = "/linked";
+
+LogIn guarded_log_in(size_t recovery) {
+  return {"guarded", {"a guarded password"}, lock::recovery_codes(kGuardedSecret).at(recovery)};
+}
+
+OpenShare linked_visit() {
+  return {std::string(kShareCodeBytes, 'l')};
+}
+
+}  // namespace
+
+Done prepare_persons(Stage& stage) {
+  if (!stage.options.log_ins) co_return Result<void>();
+  Client& client = stage.client();
+  const LogIn who = guarded_log_in(0);
+  const AddUser user{who.user, who.password};
+  DFS_AWAIT_OK(client.add_user(user));
+  DFS_AWAIT_VALUE(const HeadsTime time, ask_monitor(client, GetHeadsTime()));
+  const ManageFactor factor{FactorAction::confirm, who.user, who.password,
+                            lock::code_at(kGuardedSecret, time.now_ms), kGuardedSecret};
+  DFS_AWAIT_OK(ask_monitor(client, factor));
+  DFS_AWAIT_OK(client.log_in(who));
+  const MakeDir directory{kLinkedPath};
+  DFS_AWAIT_OK(client.make_dir(directory));
+  const AddShare link{linked_visit().code, kLinkedPath, 300 * 86'400'000LL};
+  DFS_AWAIT_OK(ask_within(client, link, Duration::zero()));
+  DFS_AWAIT_OK(ask_monitor(client, linked_visit()));
+  DFS_AWAIT_OK(client.remove(kLinkedPath, false));
+  co_return Result<void>();
+}
+
+Done judge_persons(Stage& stage) {
+  if (!stage.options.log_ins) co_return Result<void>();
+  Client& client = stage.client();
+  const Result<TicketReply> again = DFS_AWAIT(client.log_in(guarded_log_in(0)));
+  if (again.code() != Code::denied) co_return Error{Code::corrupt, "a used code is not refused"};
+  DFS_AWAIT_OK(client.log_in(guarded_log_in(1)));
+  const MakeDir directory{kLinkedPath};
+  DFS_AWAIT_OK(client.make_dir(directory));
+  const Result<OpenedShare> visit = DFS_AWAIT(ask_monitor(client, linked_visit()));
+  if (visit.code() != Code::not_found) co_return Error{Code::corrupt, "a link opens a successor"};
+  DFS_AWAIT_OK(client.remove(kLinkedPath, false));
+  co_return Result<void>();
+}
+
+}  // namespace dfs::sim::everything
