@@ -62,8 +62,8 @@ Task<Result<std::shared_ptr<TableSender::Base>>> TableSender::make_base_if_due(
       chain.ends.size() >= kPiecesUsual ||
       chain.piece_bytes > std::max(chain.base_bytes, settings.archive.log_bytes_min);
   if (chain.parts != 0 && !is_long && !lacks_log_) co_return std::shared_ptr<Base>();
-  archive::Tools tools{head_.bus, disk_, key_of_archive(settings.vault.secret),
-                       settings.random_bytes, std::move(cluster)};
+  archive::Tools tools{head_.bus, disk_, settings.vault.secret, settings.random_bytes,
+                       std::move(cluster)};
   const auto base = std::make_shared<Base>(std::move(tools), head_.cluster.incarnation());
   DFS_AWAIT_OK(base->writer.begin(head_.replica));
   co_return base;

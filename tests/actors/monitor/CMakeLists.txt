@@ -78,6 +78,7 @@ dfs_test_suite(monitor
   secrets/sealing_change_test.cc
   tallies/tallies_test.cc
   tls/stored_tls_test.cc
+  tree/anchors_test.cc
   tree/fences_test.cc
   tree/given_test.cc
   tree/links_test.cc
