@@ -82,15 +82,16 @@ if(NOT DFS_FUZZ)
   target_link_libraries(dfs_grant PUBLIC dfs_messages dfs_signature dfs_random
     PRIVATE PkgConfig::SODIUM)
 
-  # What encrypts, and what keeps keys.
+  # What compresses and encrypts, and what keeps keys.
   dfs_library(dfs_cipher
     crypto/cipher.cc
     crypto/customer_key.cc
     crypto/hashes.cc
+    frames/frames.cc
     key_wrap.cc
     crypto/libcrypto.cc
     packs/pack_format.cc)
   target_include_directories(dfs_cipher PUBLIC ${OPENSSL_INCLUDE_DIR})
   target_link_libraries(dfs_cipher PUBLIC dfs_messages dfs_random
-    PRIVATE ${CMAKE_DL_LIBS} PkgConfig::SODIUM)
+    PRIVATE ${CMAKE_DL_LIBS} PkgConfig::SODIUM PkgConfig::ZSTD)
 endif()

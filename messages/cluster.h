@@ -221,8 +221,11 @@ struct PoolView {
   ErasureCode code = {};        // with it, `replicas` is its parity + 1, and `groups` counts bands
   std::string disk_class = {};  // its blocks are only on such disks; empty: on all
   bool retired = false;         // it is empty, and needs no nodes until it gets content again
+  bool frames = false;          // new encrypted objects are framed (seal.h)
+  bool compress = false;        // new content is compressed; then `frames` is set too
   Redundancy redundancy() const { return {replicas, code}; }
-  DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted, code, disk_class, retired)
+  DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted, code, disk_class, retired, frames,
+             compress)
 };
 
 // A head of the cluster. Its broker is as good as any other.

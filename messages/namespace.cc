@@ -182,12 +182,13 @@ const char* CommitFile::invalid() const {
     const size_t wrap = content_wrapped ? kWrapBytes : 0;
     if (content.bytes.size() > kSmallWriteBytesMax + wrap) return "the content is over 64 KiB";
     if (content.bytes.size() != size + wrap) return "size is not that of the inline content";
-    if (seal.cipher != Cipher::none) return "a seal, and no object";
+    if (seal.changes_bytes()) return "a seal, and no object";
     return nullptr;
   }
   if (!content.bytes.empty()) return "both a layout and inline content";
   if (const char* why = layout.invalid()) return why;
   if (const char* why = seal.invalid()) return why;
+  if (seal.compression.is_set() && !seal.fits(size)) return "the compression is of another size";
   if (size > (uint64_t{UINT32_MAX} + 1) * layout.block_bytes) return "the file has too many blocks";
   return nullptr;
 }
@@ -196,6 +197,7 @@ const char* OpenFileReply::invalid() const {
   if (layout.object != info.object) return "the layout is that of another object";
   if (seal.cipher > Cipher::chacha20_poly1305) return "the cipher is not known; use a newer client";
   if (seal.cipher != Cipher::none && seal.key.bytes.size() != kKeyBytes) return "the key is no key";
+  if (const char* why = seal.compression.invalid()) return why;
   return layout.object != 0 ? layout.invalid() : nullptr;
 }
 

@@ -301,10 +301,12 @@ struct PlanFileReply {
   std::string path = {};  // with PlanFile::in: where the file is now
   ErasureCode code = {};
   Blob sealed_path = {};  // for the FileHint of a writer without `codes` that has to encrypt
+  bool frames = false;    // a writer that encrypts makes a framed object (seal.h)
+  bool compress = false;  // the writer compresses
   Redundancy redundancy() const { return {replicas, code}; }
   const char* invalid() const;
   DFS_MESSAGE(PlanFileReply, object, block_bytes, replicas, min_copies, groups, lease_ms, grant,
-              wrapped_key, locked, path, code, sealed_path)
+              wrapped_key, locked, path, code, sealed_path, frames, compress)
 };
 // Opens an upload. Nothing is logged; an object that is never committed is never seen.
 // `unsupported` without a key when the file would go to an encrypted pool.
@@ -331,6 +333,7 @@ struct PlanFile {
   bool frees = false;     // they then take less space, so a head may use the room for repairs
   KeyId pool_key = 0;     // of a pack with `pool`: this key wraps `key`; 0: the newest of the pool
   bool encrypts = false;  // in a plain pool, the server key wraps `key` (seal.h)
+  bool frames = false;    // the writer can compress, and make framed objects
   using Reply = PlanFileReply;
   const char* invalid() const {
     if (!key.bytes.empty() && key.bytes.size() != kKeyBytes) return "key is not of 32 bytes";
@@ -342,7 +345,7 @@ struct PlanFile {
     return bad_path(path);
   }
   DFS_MESSAGE(PlanFile, path, size, block_bytes, object, avoid, copies, grant, key, under, in, as,
-              parents, pack, pool, codes, moves, replaces, frees, pool_key, encrypts)
+              parents, pack, pool, codes, moves, replaces, frees, pool_key, encrypts, frames)
 };
 
 // Who acknowledged the blocks of one group: the nodes that hold every one of them. For a band,
@@ -413,9 +416,11 @@ struct OpenFile {
   // The asker reads packs. Else the head fetches their bytes, and answers `busy` until it has them.
   bool packs = false;
   bool codes = false;  // the asker reads shards; else a node joins them (kWholeBand)
+  bool frames =
+      false;  // the asker reads framed and compressed objects; else they are `unsupported`
   using Reply = OpenFileReply;
   const char* invalid() const { return bad_path(path); }
-  DFS_MESSAGE(OpenFile, path, stale, at, slices, locates, packs, codes)
+  DFS_MESSAGE(OpenFile, path, stale, at, slices, locates, packs, codes, frames)
 };
 
 struct CopyFileReply {

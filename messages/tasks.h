@@ -16,6 +16,8 @@
 
 namespace dfs {
 
+enum class PoolSwitch : uint8_t { as_it_is = 0, on = 1, off = 2 };
+
 enum class TaskState : uint8_t { running = 1, paused = 2, waiting = 3, done = 4, failed = 5 };
 
 // "repair", "rebalance", "drain/7", "scrub/7", "reclaim/7". Of a kind that can be controlled
@@ -139,6 +141,8 @@ struct SetPool {
   KeptKey kept = {};            // its key; filled in by the head, and refused from anybody else
   ErasureCode code = {};        // of a new pool, in place of `replicas`
   std::string disk_class = {};  // empty: as it is; "any", as for a new pool: every disk
+  PoolSwitch compress = PoolSwitch::as_it_is;
+  PoolSwitch frames = PoolSwitch::as_it_is;  // on for a new encrypted pool, and with `compress`
   using Reply = SetPoolReply;
   const char* invalid() const {
     if (name.empty() || name.size() > kNameBytesMax) return "name is empty or long";
@@ -147,11 +151,12 @@ struct SetPool {
     if (groups != 0 && (groups > 4096 || (groups & (groups - 1)) != 0)) {
       return "groups is not a power of two up to 4096";
     }
+    if (compress > PoolSwitch::off || frames > PoolSwitch::off) return "a switch is not known";
     return names_class() ? bad_class(disk_class) : nullptr;
   }
   bool names_class() const { return !disk_class.empty() && disk_class != kAnyClass; }
   DFS_MESSAGE(SetPool, name, create, replicas, min_copies, groups, encrypted, kept, code,
-              disk_class)
+              disk_class, compress, frames)
 };
 
 }  // namespace dfs

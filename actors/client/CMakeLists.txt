@@ -73,7 +73,9 @@ dfs_library(dfs_client
   transfers/cache_fill.cc
   transfers/change_joiner.cc
   transfers/client_packs.cc
+  transfers/compressor.cc
   transfers/download.cc
+  transfers/frame_reader.cc
   transfers/download_cache.cc
   transfers/download_check.cc
   transfers/joined_packs.cc

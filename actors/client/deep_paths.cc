@@ -70,7 +70,7 @@ Task<Result<XattrList>> ask_deep(Calls* calls, GetXattrs request, Duration deadl
 
 Task<Result<OpenFileReply>> ask_deep(Calls* calls, OpenFile request, Duration deadline) {
   DFS_AWAIT_VALUE(const At at, approach(calls, request.path, request.at, deadline));
-  const ReadSlices open{at, {}, {}, kRightToRead};
+  const ReadSlices open{.file = at, .rights = kRightToRead, .frames = true};
   DFS_AWAIT_VALUE(SliceList list, ask_by_inode(calls, open, deadline));
   OpenFileReply file;
   file.info = std::move(list.info);

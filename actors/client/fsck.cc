@@ -203,7 +203,7 @@ class Fsck {
   Task<Result<FileSurvey>> survey_of(Checked checked) {
     if (checked.is_former())
       co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, checked.former, &packs_));
-    const OpenFile request{checked.path, false, {}, true, true, false, true};
+    const OpenFile request{checked.path, false, {}, true, true, false, true, true};
     DFS_AWAIT_VALUE(OpenFileReply opened, ask(request));
     co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(opened), request, &packs_));
   }

@@ -173,10 +173,8 @@ void survey_blocks(const ClusterMap& map, const OpenFileReply& opened, const Inq
                    FileSurvey& file) {
   std::map<GroupId, const GroupRoute*> routes;
   for (const GroupRoute& route : opened.routes) routes[route.group] = &route;
-  // Blocks hold what is stored, which is not the content when that is encrypted.
-  const bool encrypted = opened.seal.cipher != Cipher::none;
-  const uint64_t size = encrypted ? sealed_bytes(opened.info.size) : opened.info.size;
-  const uint32_t stored_crc = encrypted ? opened.seal.crc32c : opened.info.crc32c;
+  const uint64_t size = opened.seal.stored_size(opened.info.size);
+  const uint32_t stored_crc = opened.seal.changes_bytes() ? opened.seal.crc32c : opened.info.crc32c;
   const uint64_t block_bytes = opened.layout.block_bytes;
   uint32_t crc = 0;
   bool known = true;
@@ -374,7 +372,8 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, O
                           .stale = request.stale,
                           .locates = true,
                           .packs = true,
-                          .codes = true};
+                          .codes = true,
+                          .frames = true};
     DFS_AWAIT_VALUE(const Answer<ReadSlices> answer, calls->ask(service_of(page), page));
     DFS_AWAIT_OK(survey_objects(bus, calls, map, packs, &answer.message, &seen, &file));
     offset = std::max(answer.message.until, offset + 1);
@@ -387,7 +386,8 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, K
   FileSurvey file;
   std::set<ObjectId> seen;
   for (uint64_t offset = 0; offset == 0 || offset < file.info.size;) {
-    const OpenKey page{version, {offset, kFileBytesMax - offset}, 0, true, true, true, true, true};
+    const OpenKey page{version, {offset, kFileBytesMax - offset}, 0, true, true, true, true, true,
+                       true};
     DFS_AWAIT_VALUE(const Answer<OpenKey> answer, calls->ask(service_of(page), page));
     const SliceList& slices = answer.message.content;
     file.info = slices.info;

@@ -92,6 +92,14 @@ void KeyRequests::on(const Envelope& envelope, const SetPool& request) {
     return head_.service.refuse(
         envelope, {Code::unsupported, "a class needs newer heads; upgrade all heads first"});
   }
+  const bool asks_for_frames =
+      request.compress == PoolSwitch::on || request.frames == PoolSwitch::on;
+  if (asks_for_frames && !head_.cluster.serves_frames()) {
+    return head_.service.refuse(
+        envelope,
+        {Code::unsupported,
+         "compression and frames need a newer version; upgrade all heads and nodes first"});
+  }
   if (!request.encrypted) return head_.service.change(envelope);
   SetPool with_key = request;
   with_key.kept = pool_keys_.make_pool_key();

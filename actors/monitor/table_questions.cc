@@ -18,6 +18,13 @@ namespace dfs {
 
 namespace {
 
+Error needs_frame_reader(const std::string& path) {
+  return error_at(Code::unsupported,
+                  "the file is compressed or has frames, and this client is too old to read it; "
+                  "upgrade the client, or use a gateway",
+                  path);
+}
+
 // Of a file whose slices all have their bytes.
 std::string bytes_in(const SliceList& file) {
   std::string content(file.info.size, '\0');
@@ -66,6 +73,7 @@ Result<OpenFileReply> TableQuestions::open_file(Rows& rows, const OpenFile& requ
   const auto open = [&](Rows& then) { return dfs::open_file(then, cluster_, request, who); };
   Result<OpenFileReply> reply = answer_at(now, request.at, request.path, replica_.applied(), open);
   if (!reply) return reply;
+  if (!request.frames && reply->seal.has_frames()) return needs_frame_reader(request.path);
   DFS_CHECK(reply->info.sliced ? open_sliced(rows, request, who, *reply)
                                : pool_keys_.unwrap_content(rows, request.path, *reply));
   reply->grant = grants_.make_to_read(reply->layout, who, reply->routes);
@@ -76,6 +84,7 @@ Result<OpenFileReply> TableQuestions::open_file(Rows& rows, const OpenFile& requ
 Result<SliceList> TableQuestions::read_slices(Rows& rows, const ReadSlices& request,
                                               const Requester& who) {
   Result<SliceList> slices = slices_for(rows, request, who);
+  if (slices && !request.frames && slices->has_frames()) return needs_frame_reader(slices->path);
   if (slices) grant_reading(*slices, who);
   if (slices && !request.packs && !request.locates) DFS_CHECK(relay_.put_bytes_in(*slices));
   if (slices && !request.codes) DFS_CHECK(show_whole_blocks(cluster_, *slices));
@@ -147,6 +156,8 @@ Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, con
   };
   Result<KeyView> view =
       answer_at(now, {request.at}, request.name.path(), replica_.applied(), open);
+  if (view && !request.frames && view->content.has_frames())
+    return needs_frame_reader(request.name.path());
   if (view) grant_reading(view->content, who);
   if (view && !request.packs) DFS_CHECK(relay_.put_bytes_in(view->content));
   if (view && !request.codes) DFS_CHECK(show_whole_blocks(cluster_, view->content));
@@ -222,6 +233,7 @@ Result<void> TableQuestions::open_sliced(Rows& rows, const OpenFile& request, co
         {kRootIno, request.path}, {}, {0, info.size}, 0, request.stale, request.at, 0,
         request.locates};
     DFS_VALUE(SliceList slices, slices_for(rows, all, who));
+    if (!request.frames && slices.has_frames()) return needs_frame_reader(request.path);
     grant_reading(slices, who);
     if (needs_relay) DFS_CHECK(relay_.put_bytes_in(slices, kPackedFileBytesMax));
     const bool is_small = needs_relay || info.size <= kSmallWriteBytesMax;

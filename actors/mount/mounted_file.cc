@@ -246,8 +246,12 @@ Task<Result<void>> MountedFile::keep() {
 Task<Result<SliceList>> MountedFile::ask_slices(FileRange range) {
   const Instant asked = common_.bus.now();
   const uint64_t known = slices.version();
-  const ReadSlices request{
-      .file = {ino()}, .as = with_permit(reader), .range = range, .packs = true, .codes = true};
+  const ReadSlices request{.file = {ino()},
+                           .as = with_permit(reader),
+                           .range = range,
+                           .packs = true,
+                           .codes = true,
+                           .frames = true};
   DFS_AWAIT_VALUE(SliceList list, ask(request));
   // Another mount wrote to the removed file and released it before this one kept it.
   if (list.info.version < known) co_return posix_error(ESTALE);

@@ -62,7 +62,8 @@ Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode m
                      .rights = (mode.read ? R_OK : 0u) | (mode.write ? W_OK : 0u),
                      .mount = common_.session.id(),
                      .packs = true,
-                     .codes = true};
+                     .codes = true,
+                     .frames = true};
   if (mode.executes) claims_.add(request.as, {Deed::use, ino, X_OK});
   const Instant asked = common_.bus.now();
   Result<SliceList> list = DFS_AWAIT(ask_by_path(who, {ino}, request));

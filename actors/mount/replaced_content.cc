@@ -16,7 +16,8 @@ Task<Result<SliceList>> ReplacedContent::ask_slices(FileRange range) {
                            .range = range,
                            .at = {index_},
                            .packs = true,
-                           .codes = true};
+                           .codes = true,
+                           .frames = true};
   Result<SliceList> list = DFS_AWAIT(common_.session.ask(request));
   lost_ = list ? list->info.replaced != info_.replaced
                : list.code() == Code::expired || list.code() == Code::not_found ||

@@ -1,6 +1,5 @@
 add_compile_options(${DFS_COLD})
 
-pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 
 dfs_library(dfs_vault
   courier.cc

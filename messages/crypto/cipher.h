@@ -7,6 +7,8 @@
 // who never lets two contents of one place out: before a part that was encrypted once is sent
 // again, its tag must be the one it had (SealedParts in actors/client/transfers/sealed_parts.h).
 //
+// In a framed object, the last four bytes count the frames of the part, from 1.
+//
 // The object's number and the place are authenticated with the part, so a node that answers with
 // another part, or with that of another file, is found out.
 #pragma once
@@ -25,14 +27,15 @@ inline constexpr size_t kNonceBytes = 12;
 // Where a part is in its object.
 struct PartPlace {
   uint32_t block = 0;
-  uint32_t part = 0;  // of the block
+  uint32_t part = 0;   // of the block
+  uint32_t frame = 0;  // of the part, where the bytes begin
 };
 
 // May be used on any thread, by several at once.
 class PartCipher {
  public:
   // `cipher` is not `none`; `key` has kKeyBytes.
-  PartCipher(Cipher cipher, std::string key, ObjectId object);
+  PartCipher(Cipher cipher, std::string key, ObjectId object, bool framed = false);
   ~PartCipher();  // wipes the key
   PartCipher(const PartCipher&) = delete;
   PartCipher& operator=(const PartCipher&) = delete;
@@ -40,21 +43,24 @@ class PartCipher {
   // The faster one on this processor.
   static Cipher choice();
 
-  // Encrypts `size` bytes in place and writes the tag behind them.
+  // Encrypts `size` bytes in place, and adds the tags. So `data` grows to sealed_bytes().
   void seal(PartPlace place, uint8_t* data, size_t size) const;
-  // Decrypts a part of `size` bytes, its tag at their end, to `out`. False when the tag is wrong:
+  // Decrypts a part of `size` bytes, or some of its frames, to `out`. False when a tag is wrong:
   // these are not the bytes that were sealed there. `out` is worth nothing then.
   [[nodiscard]] bool open(PartPlace place, const uint8_t* data, size_t size, uint8_t* out) const;
 
   Cipher cipher() const { return cipher_; }
+  size_t unit() const { return framed_ ? kSealedFrameBytes : kPartBytes; }  // as in Seal
   const std::string& key() const { return key_; }
 
  private:
   std::string context_of(PartPlace place) const;
+  std::string nonce_of(PartPlace place, size_t frame) const;
 
   const Cipher cipher_;
   std::string key_;
   const ObjectId object_;
+  const bool framed_;
 };
 
 // The ciphers themselves. `nonce` has kNonceBytes; `out` may be `data`.

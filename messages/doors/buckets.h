@@ -170,9 +170,10 @@ struct OpenKey {
   bool packs = false;             // as in OpenFile
   bool codes = false;             // likewise
   bool locates = false;           // it does not wait for content that is still in the vault
+  bool frames = false;            // as in OpenFile
   using Reply = KeyView;
   const char* invalid() const;
-  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks, packs, codes, locates)
+  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks, packs, codes, locates, frames)
 };
 
 // Entity tags without quotes, or "*". An empty list is no condition.

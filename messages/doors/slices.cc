@@ -17,7 +17,9 @@ const char* bad_object(const ObjectView& object) {
   const Seal& seal = object.seal;
   if (seal.cipher > Cipher::chacha20_poly1305) return "the cipher is not known; use a newer client";
   if (seal.cipher != Cipher::none && seal.key.bytes.size() != kKeyBytes) return "the key is no key";
-  return object.layout.invalid();
+  if (seal.compression.is_set() && seal.stored_size(0) != object.size)
+    return "the compression is of another size";
+  return first_reason({seal.compression.invalid(), object.layout.invalid()});
 }
 
 bool lies_within(const FileRange& range, uint64_t size) {
@@ -41,8 +43,7 @@ const char* bad_slice(const SliceView& slice, const std::vector<ObjectView>& obj
   });
   if (object == objects.end()) return "a slice names an object that is not described";
   if (slice.is_packed()) return bad_member(slice, *object);
-  const bool sealed = object->seal.cipher != Cipher::none;
-  const uint64_t size = sealed ? content_bytes(object->size) : object->size;
+  const uint64_t size = object->seal.content_size(object->size);
   const bool fits = lies_within({slice.object_offset, slice.range.length}, size);
   return fits ? nullptr : "a slice ends behind its object";
 }
@@ -63,6 +64,7 @@ const char* bad_bytes(const CommitWrites& request) {
   if (request.objects.size() > 1 || content != 0) return "more than one object or content";
   const StoredObject& object = request.objects.front();
   if (object.layout.object == 0) return "object is 0";
+  if (!object.seal.fits(request.bytes())) return "the compression is of another size";
   return first_reason({object.layout.invalid(), object.seal.invalid()});
 }
 
@@ -77,6 +79,10 @@ uint64_t hinted_offset(const std::vector<FileRange>& ranges, uint64_t file_size)
 bool SliceList::has_coded_objects() const {
   return std::ranges::any_of(objects,
                              [](const ObjectView& view) { return view.layout.code.is_set(); });
+}
+
+bool SliceList::has_frames() const {
+  return std::ranges::any_of(objects, &Seal::has_frames, &ObjectView::seal);
 }
 
 const char* SliceList::invalid() const {

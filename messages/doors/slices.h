@@ -76,6 +76,7 @@ struct SliceList {
   Ino parent = 0;
   Freshness freshness = {};
   OpenPermit permit = {};  // for a request that names a mount
+  bool has_frames() const;
   bool has_coded_objects() const;
   const char* invalid() const;
   DFS_MESSAGE(SliceList, info, until, slices, objects, routes, path, parent, freshness, permit)
@@ -94,9 +95,10 @@ struct ReadSlices {
   bool locates = false;  // as in OpenFile
   bool packs = false;    // likewise
   bool codes = false;    // likewise
+  bool frames = false;   // as in OpenFile
   using Reply = SliceList;
   const char* invalid() const;
-  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount, locates, packs, codes)
+  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount, locates, packs, codes, frames)
 };
 
 struct SmallFileList {
@@ -109,14 +111,15 @@ struct SmallFileList {
 struct ReadSmallFiles {
   std::vector<Ino> inos;
   Caller as = {};
-  MountId mount = 0;   // as in ReadSlices
-  bool packs = false;  // the asker reads packs; else the answer leaves out packed files
-  bool codes = false;  // likewise, for files with coded objects
+  MountId mount = 0;    // as in ReadSlices
+  bool packs = false;   // the asker reads packs; else the answer leaves out packed files
+  bool codes = false;   // likewise, for files with coded objects
+  bool frames = false;  // likewise, for files with frames
   using Reply = SmallFileList;
   const char* invalid() const {
     return inos.size() > kSmallFilesAheadMax ? "there are more than 256 files" : as.invalid();
   }
-  DFS_MESSAGE(ReadSmallFiles, inos, as, mount, packs, codes)
+  DFS_MESSAGE(ReadSmallFiles, inos, as, mount, packs, codes, frames)
 };
 
 // An upload whose blocks are durable; the fields are those of CommitFile.

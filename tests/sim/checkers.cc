@@ -352,7 +352,7 @@ Task<void> Checkers::ask_holders(Holders* holders) {
 }
 
 Task<void> Checkers::check_copies_of(Checked file, const Holders* holders) {
-  const OpenFile request{.path = file.path, .codes = true};
+  const OpenFile request{.path = file.path, .codes = true, .frames = true};
   Task<Result<OpenFileReply>> opening = Cluster::client(cluster_.checker()).open(request);
   Result<OpenFileReply> opened = co_await opening;
   if (!opened) {

@@ -24,11 +24,11 @@ bool has_no_good_copy(Code code) {
 
 void BlockReader::begin(const OpenFileReply& opened) {
   layout_ = opened.layout;
-  stored_bytes_ =
-      opened.seal.cipher == Cipher::none ? opened.info.size : sealed_bytes(opened.info.size);
+  stored_bytes_ = opened.seal.stored_size(opened.info.size);
   if (opened.seal.cipher != Cipher::none) {
-    cipher_ = std::make_shared<PartCipher>(opened.seal.cipher, opened.seal.key.bytes,
-                                           opened.seal.bound_to(layout_.object));
+    cipher_ =
+        std::make_shared<PartCipher>(opened.seal.cipher, opened.seal.key.bytes,
+                                     opened.seal.bound_to(layout_.object), opened.seal.framed);
   }
   grant_ = opened.grant;
   routes_.clear();
@@ -253,7 +253,8 @@ struct BlockReader::Acceptance {
     return Result<void>(Code::corrupt, "sent bytes that do not match their checksum");
   }
   Result<void> decrypt() {
-    const PartPlace place{range.block, static_cast<uint32_t>(range.offset / kPartBytes)};
+    const PartPlace place{range.block, static_cast<uint32_t>(range.offset / kPartBytes),
+                          static_cast<uint32_t>(range.offset % kPartBytes / cipher->unit())};
     if (!cipher->open(place, payload.data(), payload.size(), content->data())) {
       return Result<void>(Code::corrupt,
                           "sent other bytes than were encrypted there, their tag is "
@@ -261,7 +262,7 @@ struct BlockReader::Acceptance {
                               std::to_string(place.part));
     }
     const uint8_t* const data = content->data();
-    payload = Payload(content, data, payload.size() - kTagBytes);
+    payload = Payload(content, data, content_bytes(payload.size(), cipher->unit()));
     crc = crc32c(payload.view());
     return {};
   }
@@ -306,8 +307,8 @@ Task<Result<Part>> BlockReader::accept(BlockRange range, Arrival arrival,
   job->sink = std::move(sink);
   job->cipher = cipher_;
   if (cipher_ != nullptr) job->content = transfer_.bench.buffers.take();
-  // The checksum of a part costs less than a job of the pool.
-  if (job->sink == nullptr && cipher_ == nullptr) {
+  // The checksum of a part costs less than a job of the pool. So does the cipher of some frames.
+  if (job->sink == nullptr && (cipher_ == nullptr || range.length <= kFrameBytes)) {
     job->run();
     // ask() is still on the stack, and our caller may end the transfer that it belongs to.
     DFS_AWAIT(sleep(transfer_.bench.bus, Duration::zero()));
@@ -451,8 +452,8 @@ Task<Result<void>> BlockReader::reopen() {
   }
   reopening_ = true;
   ++opens_;
-  const Result<Answer<OpenFile>> answer = DFS_AWAIT(transfer_.ask_monitor(
-      OpenFile{path_, transfer_.options.stale, transfer_.options.at, true, false, true, true}));
+  const Result<Answer<OpenFile>> answer = DFS_AWAIT(transfer_.ask_monitor(OpenFile{
+      path_, transfer_.options.stale, transfer_.options.at, true, false, true, true, true}));
   reopening_ = false;
   if (answer && answer->message.layout.object == layout_.object) follow(answer->message);
   reopened_.notify();

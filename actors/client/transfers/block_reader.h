@@ -33,11 +33,11 @@ class BlockReader {
   void use_cache(std::shared_ptr<CachedObject> cached, CacheFill* fill);
 
   // Returns the bytes, checked against their checksum and, when `sink` is given, written there. Of
-  // an encrypted file a range is a part, and what is returned its content, after its tag was found
-  // right; tags are checked instead of the nodes' checksums.
-  // A silent replica is hedged, a failed or corrupt one replaced. When all replicas fail it tries
-  // again, with fresh routes the first time; fails with the last errors of each after the
-  // transfer's deadline, or at once when every replica answered and none has good bytes.
+  // an encrypted file a range is a part or some frames, and what is returned its content, after its
+  // tag was found right; tags are checked instead of the nodes' checksums. A silent replica is
+  // hedged, a failed or corrupt one replaced. When all replicas fail it tries again, with fresh
+  // routes the first time; fails with the last errors of each after the transfer's deadline, or at
+  // once when every replica answered and none has good bytes.
   Task<Result<Part>> fetch(BlockRange range, std::shared_ptr<Sink> sink);
 
   // The same with one attempt at each replica, and without a question to the heads.

@@ -82,8 +82,10 @@ Task<Result<TransferReport>> Download::fetch() {
     co_return Error{Code::conflict, path_ + " is at version " + std::to_string(info_.version) +
                                         " and not at " + std::to_string(expected) + " any more"};
   }
-  encrypted_ = opened.seal.cipher != Cipher::none;
-  stored_ = encrypted_ && info_.object != 0 ? sealed_bytes(info_.size) : info_.size;
+  by_slices_ = info_.sliced || opened.seal.compression.is_set() ||
+               (opened.seal.framed && is_small_read(transfer_.options, info_));
+  if (!by_slices_ && info_.object != 0) seal_ = opened.seal;
+  stored_ = seal_.encrypted_size(info_.size);
   choose_range();
   transfer_.total_bytes = wanted_stored_;
   if (info_.object == 0 && !info_.sliced) {
@@ -91,7 +93,7 @@ Task<Result<TransferReport>> Download::fetch() {
     co_return DFS_AWAIT(take_content({content, crc32c(content.view())}, content.size() == stored_));
   }
   const std::shared_ptr<CacheLook> look = DFS_AWAIT(choose_cache(!opened.grant.bytes.empty()));
-  if (wanted_stored_ > 0 && stored_ <= kSmallFileBytes) {
+  if (wanted_stored_ > 0 && reads_all() && stored_ <= kSmallFileBytes) {
     DFS_AWAIT_OK(begin_reading(opened));
     co_return DFS_AWAIT(fetch_small(look));
   }
@@ -120,7 +122,7 @@ Task<Result<TransferReport>> Download::fetch() {
 }
 
 Task<Result<void>> Download::begin_reading(const OpenFileReply& opened) {
-  if (info_.sliced) {
+  if (by_slices_) {
     info_.block_bytes = kBlockBytesDefault;  // the unit of the streams, and of resuming
     sliced_ = std::make_unique<SlicedContent>(transfer_, path_, opened, uses_cache());
     co_return DFS_AWAIT(sliced_->begin());
@@ -175,7 +177,12 @@ void Download::choose_range() {
   const ByteRange& range = transfer_.options.range;
   wanted_begin_ = std::min(range.offset, info_.size);
   wanted_end_ = wanted_begin_ + std::min(range.length, info_.size - wanted_begin_);
-  const uint64_t part = encrypted_ ? kSealedPartBytes : kPartBytes;
+  if (by_slices_ && is_small_read(transfer_.options, info_)) {
+    stored_begin_ = wanted_begin_;
+    wanted_stored_ = wanted_bytes();
+    return;
+  }
+  const uint64_t part = content_length(kPartBytes);
   stored_begin_ = std::min(stored_, wanted_begin_ / part * kPartBytes);
   const uint64_t end = std::min(stored_, (wanted_end_ + part - 1) / part * kPartBytes);
   wanted_stored_ = wanted_bytes() > 0 ? end - stored_begin_ : 0;
@@ -335,7 +342,7 @@ uint64_t Download::block_length(uint32_t block) const {
 }
 
 uint64_t Download::content_length(uint64_t stored) const {
-  return encrypted_ ? content_bytes(stored) : stored;
+  return seal_.decrypted_size(stored);
 }
 
 BlockRange Download::range_at(uint64_t stored_offset) const {
@@ -343,7 +350,7 @@ BlockRange Download::range_at(uint64_t stored_offset) const {
   range.block = static_cast<uint32_t>(stored_offset / info_.block_bytes);
   range.offset = stored_offset % info_.block_bytes;
   range.length = static_cast<uint32_t>(
-      std::min<uint64_t>(kPartBytes, block_length(range.block) - range.offset));
+      std::min<uint64_t>(kPartBytes, stored_begin_ + wanted_stored_ - stored_offset));
   range.file_offset = content_length(stored_offset);
   return range;
 }

@@ -89,14 +89,15 @@ class Download {
   std::shared_ptr<CachedObject> cached_;
   std::unique_ptr<CacheFill> fill_;
   BlockReader reader_;
-  std::unique_ptr<SlicedContent> sliced_;  // in its place, for a sliced file
+  std::unique_ptr<SlicedContent> sliced_;  // in its place, with `by_slices_`
   Notes notes_;
   std::map<uint32_t, BlockDone> kept_;  // that an interrupted download left
   uint64_t bytes_resumed_ = 0;
   BlockQueue queue_;
   uint32_t blocks_ = 0;
   uint32_t streams_ = 1;
-  bool encrypted_ = false;
+  bool by_slices_ = false;  // then the content counts as the stored bytes
+  Seal seal_;
   uint64_t stored_ = 0;         // bytes of the file, as stored
   uint64_t stored_begin_ = 0;   // of those: where the range begins, …
   uint64_t wanted_stored_ = 0;  // … how many are read for it, …

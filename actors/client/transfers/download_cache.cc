@@ -12,7 +12,7 @@ bool Download::uses_cache() const {
 
 // Null when the cache is not to be looked at. Content that came with the file's record needs none.
 Task<std::shared_ptr<Download::CacheLook>> Download::choose_cache(bool by_ticket) {
-  if (!uses_cache() || info_.object == 0) co_return nullptr;
+  if (!uses_cache() || info_.object == 0 || by_slices_) co_return nullptr;
   std::string cluster = DFS_AWAIT(transfer_.bench.cluster_name.get(by_ticket));
   if (cluster.empty()) co_return nullptr;
   auto look = std::make_shared<CacheLook>();

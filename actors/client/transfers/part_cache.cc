@@ -20,7 +20,8 @@ std::shared_ptr<PartCache::Fetch> PartCache::fetch(const std::shared_ptr<RemoteO
     fetch = known->second;
   } else {
     const bool must = object->needs_whole_parts();
-    const bool is_small = part.length <= kSmallPartBytes && (!of_packs_ || object->has_cache());
+    const uint64_t small_max = object->has_frames() ? kFrameBytes : kSmallPartBytes;
+    const bool is_small = part.length <= small_max && (!of_packs_ || object->has_cache());
     const bool kept = (must || in_order || is_small) && make_room();
     fetch = start(object, kept || must ? part : range, kept);
   }

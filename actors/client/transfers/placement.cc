@@ -58,7 +58,7 @@ PlanFile Placement::request_for_target() const {
   request.in = pack_ ? pack_->directory : in_;
   request.as = as_;
   request.parents = parents_;
-  request.codes = true;
+  request.codes = request.frames = true;
   request.replaces = replaces_;
   request.frees = frees_;
   request.encrypts = encrypts_;

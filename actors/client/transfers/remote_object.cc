@@ -7,7 +7,7 @@ namespace dfs {
 OpenFileReply as_whole_file(const SliceList& list, const ObjectView& view) {
   OpenFileReply file{{}, {}, view.layout, {}, list.freshness, view.grant, view.seal};
   file.info.object = view.layout.object;
-  file.info.size = view.seal.cipher == Cipher::none ? view.size : content_bytes(view.size);
+  file.info.size = view.seal.content_size(view.size);
   file.info.crc32c = file.seal.crc32c = view.crc32c;
   const std::vector<GroupId> groups = view.layout.named_groups();
   for (const GroupRoute& route : list.routes) {
@@ -16,11 +16,18 @@ OpenFileReply as_whole_file(const SliceList& list, const ObjectView& view) {
   return file;
 }
 
+SliceList as_one_slice(const OpenFileReply& file, std::string path) {
+  const ObjectView object{file.layout, file.seal.stored_size(file.info.size), file.seal.crc32c,
+                          file.seal, file.grant};
+  const SliceView slice{{0, file.info.size}, file.layout.object};
+  return {file.info, UINT64_MAX, {slice}, {object}, file.routes, std::move(path)};
+}
+
 RemoteObject::RemoteObject(const Workbench& bench, TransferOptions options, const SliceList& list,
                            const ObjectView& view)
     : transfer_(bench, std::move(options)),
       path_(list.path),
-      sealed_(view.seal.cipher != Cipher::none),
+      seal_(view.seal),
       by_ticket_(!view.grant.bytes.empty()),
       block_bytes_(view.layout.block_bytes),
       key_{{}, view.layout.object, view.size, list.info.sliced ? view.crc32c : list.info.crc32c},
@@ -38,8 +45,8 @@ RemoteObject::RemoteObject(const Workbench& bench, TransferOptions options, cons
 }
 
 FileRange RemoteObject::part_at(uint64_t offset) const {
-  const uint64_t part = sealed_ ? kSealedPartBytes : kPartBytes;
-  const uint64_t size = sealed_ ? content_bytes(key_.bytes) : key_.bytes;
+  const uint64_t part = seal_.decrypted_size(kPartBytes);
+  const uint64_t size = seal_.decrypted_size(key_.bytes);
   const uint64_t begin = offset / part * part;
   return {begin, std::min(part, size - begin)};
 }
@@ -67,11 +74,19 @@ Task<void> RemoteObject::open_cache() {
 Task<Result<Payload>> RemoteObject::read(FileRange range) {
   const bool whole = range == part_at(range.offset);
   if (whole) DFS_AWAIT(open_cache());
-  const uint64_t offset = sealed_ ? sealed_bytes(range.offset) : range.offset;
+  // A tag proves only all of its bytes.
+  const uint64_t unit = seal_.cipher == Cipher::none ? 1 : seal_.decrypted_size(seal_.unit());
+  const uint64_t offset = seal_.encrypted_size(range.offset / unit * unit);
+  const uint64_t end =
+      std::min(key_.bytes, seal_.encrypted_size((range.end() + unit - 1) / unit * unit));
   const BlockRange stored{static_cast<uint32_t>(offset / block_bytes_), offset % block_bytes_,
-                          static_cast<uint32_t>(range.length + (sealed_ ? kTagBytes : 0))};
+                          static_cast<uint32_t>(end - offset)};
   Result<Part> part = DFS_AWAIT((whole ? parts_ : ranges_).fetch_once(stored));
-  if (part) co_return std::move(part->payload);
+  if (part) {
+    const Payload bytes = part->payload.slice(range.offset % unit, range.length);
+    // A few decrypted bytes must not hold the buffer of a part.
+    co_return whole || unit == 1 ? bytes : Payload::of(std::string(bytes.view()));
+  }
   // A flow of this object reported the failure, and the caller may destroy the object next.
   DFS_AWAIT(sleep(transfer_.bench.bus, Duration::zero()));
   co_return part.error();

@@ -5,6 +5,7 @@
 
 #include "actors/client/transfers/block_reader.h"
 #include "messages/doors/slices.h"
+#include "messages/frames/frames.h"
 
 namespace dfs {
 
@@ -16,9 +17,14 @@ class RemoteObject {
   ~RemoteObject() { transfer_.scope.clear(); }
 
   ObjectId id() const { return key_.object; }
-  // The part that has this byte. All ranges are of the content, before encryption.
+  // The part that has this byte. All ranges are after compression, and before encryption.
   FileRange part_at(uint64_t offset) const;
-  bool needs_whole_parts() const { return sealed_ || transfer_.options.cache == CacheUse::pin; }
+  bool needs_whole_parts() const {
+    return (seal_.cipher != Cipher::none && !seal_.framed) ||
+           transfer_.options.cache == CacheUse::pin;
+  }
+  bool has_frames() const { return seal_.has_frames(); }
+  const Compression& compression() const { return seal_.compression; }
   bool has_cache() const {
     return transfer_.bench.cache != nullptr && transfer_.options.cache != CacheUse::none;
   }
@@ -29,13 +35,18 @@ class RemoteObject {
   Task<Result<void>> settle();
   // The bytes that came from the disk cache since the last call.
   uint64_t take_bytes_cached();
+  Task<Result<void>> on_pool(std::function<void()> work) {
+    return transfer_.on_pool(std::move(work));
+  }
+
+  std::map<uint64_t, std::shared_ptr<const FramePage>> pages;  // that a FrameReader has read
 
  private:
   Task<void> open_cache();
 
   Transfer transfer_;
   const std::string path_;
-  const bool sealed_;
+  const Seal seal_;
   const bool by_ticket_;
   const uint64_t block_bytes_;
   CacheKey key_;
@@ -49,5 +60,7 @@ class RemoteObject {
 
 // The object as if it were the content of a whole file.
 OpenFileReply as_whole_file(const SliceList& list, const ObjectView& view);
+// The other way round, for a file whose seal changes its bytes.
+SliceList as_one_slice(const OpenFileReply& file, std::string path);
 
 }  // namespace dfs

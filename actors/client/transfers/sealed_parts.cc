@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "messages/crypto/hashes.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs {
 
-SealedParts::SealedParts(std::string key, Blob wrapped, ObjectId object, uint64_t block_bytes)
-    : cipher_(std::make_shared<PartCipher>(PartCipher::choice(), std::move(key), object)),
+SealedParts::SealedParts(std::string key, Blob wrapped, ObjectId object, uint64_t block_bytes,
+                         bool framed)
+    : cipher_(std::make_shared<PartCipher>(PartCipher::choice(), std::move(key), object, framed)),
       wrapped_(std::move(wrapped)),
       object_(object),
       parts_per_block_(block_bytes / kPartBytes) {}
@@ -21,7 +23,13 @@ bool SealedParts::note(uint64_t part, const uint8_t* stored, size_t size, uint32
   DFS_ASSERT(size > kTagBytes && size <= kPartBytes);
   if (part >= parts_.size()) parts_.resize(part + 1);
   Sealed& known = parts_[part];
-  const uint8_t* const tag = stored + size - kTagBytes;
+  std::string tags;
+  for (size_t offset = 0; offset < size; offset += cipher_->unit()) {
+    const uint8_t* const end = stored + std::min(offset + cipher_->unit(), size);
+    tags.append(end - kTagBytes, end);
+  }
+  const std::string hash = hash_bytes(HashKind::sha256, tags);
+  const auto* const tag = reinterpret_cast<const uint8_t*>(hash.data());
   if (known.size != 0) {
     return known.size == size && std::equal(known.tag.begin(), known.tag.end(), tag);
   }
@@ -33,12 +41,13 @@ bool SealedParts::note(uint64_t part, const uint8_t* stored, size_t size, uint32
 
 uint32_t SealedParts::content_crc() const {
   uint32_t crc = 0;
-  for (const Sealed& part : parts_) crc = crc32c_combine(crc, part.crc, part.size - kTagBytes);
+  for (const Sealed& part : parts_)
+    crc = crc32c_combine(crc, part.crc, content_bytes(part.size, cipher_->unit()));
   return crc;
 }
 
 Seal SealedParts::seal() const {
-  return {cipher_->cipher(), wrapped_, 0};
+  return {.cipher = cipher_->cipher(), .key = wrapped_, .framed = cipher_->unit() != kPartBytes};
 }
 
 Blob SealedParts::path(const std::string& path, const RandomBytes& random) const {

@@ -18,13 +18,14 @@ namespace dfs {
 class SealedParts {
  public:
   // `wrapped`: the key, for whoever may unwrap it.
-  SealedParts(std::string key, Blob wrapped, ObjectId object, uint64_t block_bytes);
+  SealedParts(std::string key, Blob wrapped, ObjectId object, uint64_t block_bytes,
+              bool framed = false);
 
   // How a part is encrypted, on the pool.
   const std::shared_ptr<const PartCipher>& cipher() const { return cipher_; }
   PartPlace place(uint64_t part) const;
 
-  // A part was encrypted; `stored` bytes end with its tag, `crc` is that of its content. False when
+  // A part was encrypted; `stored` has its tags, `crc` is that of its content. False when
   // another content was there before: these bytes must not be sent.
   [[nodiscard]] bool note(uint64_t part, const uint8_t* stored, size_t size, uint32_t crc);
 
@@ -35,8 +36,8 @@ class SealedParts {
 
  private:
   struct Sealed {
-    std::array<uint8_t, kTagBytes> tag = {};
-    uint32_t size = 0;  // as stored; 0: not yet
+    std::array<uint8_t, kTagBytes> tag = {};  // a hash of all its tags
+    uint32_t size = 0;                        // as stored; 0: not yet
     uint32_t crc = 0;
   };
 

@@ -1,6 +1,7 @@
 #include "actors/client/transfers/slice_reader.h"
 
 #include "actors/client/transfers/client_packs.h"
+#include "actors/client/transfers/frame_reader.h"
 #include "broker/backoff.h"
 
 namespace dfs {
@@ -21,6 +22,19 @@ constexpr uint64_t kObjectWeight = 16 * 1024;
 Payload zero_bytes(size_t size) {
   static const Payload all = Payload::of(std::string(kPartBytes, '\0'));
   return all.slice(0, size);
+}
+
+// Returns how far into the object the read goes; the offset of `wanted` if none has begun.
+Task<uint64_t> begin_next_part(PartCache& parts, std::shared_ptr<RemoteObject> object,
+                               FileRange wanted) {
+  if (!object->compression().is_set()) {
+    const FileRange part = object->part_at(wanted.offset);
+    co_return parts.read_ahead(object, part) ? part.end() : wanted.offset;
+  }
+  FrameReader frames(parts, object, true);
+  const FileRange first = FrameReader::first_of(wanted);
+  const bool has_begun = DFS_AWAIT(frames.read_ahead(first));
+  co_return has_begun ? first.end() : wanted.offset;
 }
 
 }  // namespace
@@ -120,6 +134,12 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
     MemberRead read;
   };
   std::vector<AwaitedMember> members;
+  struct AwaitedFrames {
+    size_t piece;
+    FileRange range;
+    FrameReader reader;
+  };
+  std::vector<AwaitedFrames> compressed;
   for (SliceRun& run : runs) {
     if (run.member != nullptr) {
       members.push_back({pieces.size(), {run.object_offset, run.length}, read_member(run)});
@@ -128,7 +148,13 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
     }
     while (run.length > 0) {
       uint64_t length = std::min<uint64_t>(run.length, kPartBytes);
-      if (run.object != nullptr) {
+      if (run.object != nullptr && run.object->compression().is_set()) {
+        const FileRange range = FrameReader::first_of({run.object_offset, length});
+        const bool goes_on = in_order && (run.object_end - range.offset >= kLongSliceBytes ||
+                                          run.object_end == run.object->compression().plain_bytes);
+        compressed.push_back({pieces.size(), range, {memory_.parts, run.object, goes_on}});
+        length = range.length;
+      } else if (run.object != nullptr) {
         const FileRange part = run.object->part_at(run.object_offset);
         length = std::min(length, part.end() - run.object_offset);
         const FileRange range{run.object_offset, length};
@@ -146,6 +172,9 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
     if (!bytes) co_return bytes.error();
     pieces[each.piece] =
         bytes->slice(each.range.offset - each.fetch->range.offset, each.range.length);
+  }
+  for (AwaitedFrames& each : compressed) {
+    DFS_AWAIT_VALUE(pieces[each.piece], each.reader.read(each.range));
   }
   for (AwaitedMember& each : members) {
     DFS_AWAIT_VALUE(const Payload content, each.read.content());
@@ -189,9 +218,10 @@ Task<uint64_t> SliceReader::read_ahead(FileRange range) {
       const bool pays =
           run.object && !run.member && run.object_end - run.object_offset >= kLongSliceBytes;
       for (uint64_t at = run.object_offset; pays && at < run.object_offset + run.length;) {
-        const FileRange part = run.object->part_at(at);
-        if (!memory_.parts.read_ahead(run.object, part)) co_return offset + at - run.object_offset;
-        at = part.end();
+        const FileRange rest{at, run.object_offset + run.length - at};
+        const uint64_t end = DFS_AWAIT(begin_next_part(memory_.parts, run.object, rest));
+        if (end == at) co_return offset + at - run.object_offset;
+        at = end;
       }
       offset += run.length;
     }

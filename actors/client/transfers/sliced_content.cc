@@ -40,7 +40,7 @@ Task<Result<OpenFileReply>> open_deep(Transfer& transfer, OpenFile request) {
 
 Task<Result<OpenFileReply>> open_to_read(Transfer& transfer, OpenFile request) {
   if (is_deep(request.path)) co_return DFS_AWAIT(open_deep(transfer, std::move(request)));
-  request.slices = request.packs = request.codes = true;
+  request.slices = request.packs = request.codes = request.frames = true;
   DFS_AWAIT_VALUE(Answer<OpenFile> first, transfer.ask_monitor(request));
   const InodeInfo& info = first.message.info;
   const bool may_change = info.unfinished && (info.sliced || info.object != 0);
@@ -55,6 +55,11 @@ Task<Result<OpenFileReply>> open_to_read(Transfer& transfer, OpenFile request) {
   co_return std::move(second->message);
 }
 
+bool is_small_read(const TransferOptions& options, const InodeInfo& file) {
+  return options.range.length <= kFrameBytes && file.size > kFrameBytes &&
+         options.cache != CacheUse::pin;
+}
+
 SlicedContent::SlicedContent(Transfer& transfer, std::string path, const OpenFileReply& opened,
                              bool cached)
     : transfer_(transfer),
@@ -65,6 +70,7 @@ SlicedContent::SlicedContent(Transfer& transfer, std::string path, const OpenFil
       memory_(transfer.bench.bus, kSlicedGetBytes),
       reader_(transfer.bench, for_objects(transfer.options, cached), memory_,
               [this](FileRange range) { return ask(range); }) {
+  if (opened.layout.object != 0) reader_.learn(0, as_one_slice(opened, path_));
   if (opened.slices.bytes.empty()) return;
   if (Result<SliceList> known = decode<SliceList>(opened.slices.bytes);
       known && !known->invalid()) {
@@ -80,7 +86,8 @@ Task<Result<SliceList>> SlicedContent::ask(FileRange range) {
                              .stale = transfer_.options.stale,
                              .at = at_,
                              .packs = true,
-                             .codes = true};
+                             .codes = true,
+                             .frames = true};
     Result<Answer<ReadSlices>> answer = DFS_AWAIT(transfer_.ask_monitor(request));
     const InodeInfo& info = answer ? answer->message.info : info_;
     if (answer && info.ino == info_.ino && info.version == info_.version) {
@@ -109,7 +116,8 @@ Task<Result<void>> SlicedContent::begin() {
 Task<Result<Part>> SlicedContent::fetch(BlockRange range, std::shared_ptr<Sink> sink) {
   Transfer::OnWay on_way(transfer_);
   const Instant begun = transfer_.bench.bus.now();
-  auto pieces = DFS_AWAIT(reader_.read({range.file_offset, range.length}, true));
+  const bool in_order = !is_small_read(transfer_.options, info_);
+  auto pieces = DFS_AWAIT(reader_.read({range.file_offset, range.length}, in_order));
   if (!pieces) co_return pieces.error();
   if (transfer_.bench.bus.now() - begun > Transfer::kPartIsFast) on_way.moved(0);  // a slow line
   on_way.arrived();

@@ -30,4 +30,7 @@ class SlicedContent {
   SliceReader reader_;
 };
 
+// Such a get fetches only its range, and no whole parts.
+bool is_small_read(const TransferOptions& options, const InodeInfo& file);
+
 }  // namespace dfs

@@ -164,7 +164,8 @@ Task<Result<TransferReport>> Upload::put_inline(std::string content) {
 
 Task<Result<TransferReport>> Upload::put_seekable(uint64_t size) {
   DFS_AWAIT_OK(begin(size));
-  size_ = sealed_ ? sealed_bytes(size) : size;
+  if (placement_.plan().compress) co_return DFS_AWAIT(put_in_order());
+  size_ = seal().encrypted_size(size);
   transfer_.total_bytes = size_;
   const uint64_t blocks = (size_ + placement_.block_bytes() - 1) / placement_.block_bytes();
   if (blocks > UINT32_MAX) {
@@ -191,14 +192,24 @@ void Upload::begin_sealing() {
   if (customer_key_) {
     const std::string key = random(kKeyBytes);  // the heads have seen the key of the plan
     const Blob wrapped{wrap(*customer_key_, object_key_purpose(object), key, random)};
-    sealed_.emplace(key, wrapped, object, placement_.block_bytes());
+    sealed_.emplace(key, wrapped, object, placement_.block_bytes(), placement_.plan().frames);
   } else if (!planned.empty()) {
     sealed_.emplace(placement_.key().bytes, placement_.wrapped_key(), object,
-                    placement_.block_bytes());
+                    placement_.block_bytes(), placement_.plan().frames);
   }
   // With the server key the path stays plain, so a rebuild needs no export of keys.
   const bool by_pool = !planned.empty() && wrapped_with(planned) != kServerKeyId;
   if (by_pool) sealed_path_ = sealed_->path(hinted_path_, random);
+}
+
+Seal Upload::seal() const {
+  Seal made = sealed_ ? sealed_->seal() : Seal();
+  if (compressor_) made.compression = compressor_->compression();
+  return made;
+}
+
+size_t Upload::part_content() const {
+  return seal().decrypted_size(kPartBytes);
 }
 
 // Sends the blocks by parallel streams and returns when all are durable.
@@ -303,7 +314,7 @@ FileName Upload::name_for(const Block& first) {
   if (moved_name_) return *moved_name_;
   const bool whole = first.length < placement_.block_bytes();
   FileHint hint;
-  hint.size = seekable_ ? size_ : whole ? first.length : Source::kUnknownSize;
+  hint.size = seekable_ || compressor_ ? size_ : whole ? first.length : Source::kUnknownSize;
   hint.block_bytes = placement_.block_bytes();
   hint.mode = transfer_.options.mode;
   if (written_ms_ == 0) written_ms_ = transfer_.bench.bus.wall_ms();
@@ -317,7 +328,7 @@ FileName Upload::name_for(const Block& first) {
     hint.sealed_path = pack_key();
     return {{}, std::move(hint)};
   }
-  if (sealed_) hint.seal = sealed_->seal();
+  hint.seal = seal();
   if (sealed_path_.bytes.empty()) return {hinted_path_, std::move(hint)};
   hint.sealed_path = sealed_path_;
   return {{}, std::move(hint)};
@@ -357,7 +368,7 @@ Task<Result<Part>> Upload::read_part(std::shared_ptr<Block> block, uint64_t offs
   const Payload shared = sealed_ ? Payload() : in_memory(source_, block->offset + offset, size);
   if (!shared.empty()) co_return Part{shared, crc32c(shared.view())};
   co_return DFS_AWAIT(
-      sealed_ ? read_source(part_number * kSealedPartBytes, size - kTagBytes, part_number)
+      sealed_ ? read_source(part_number * part_content(), seal().decrypted_size(size), part_number)
               : read_source(block->offset + offset, size));
 }
 
@@ -384,7 +395,7 @@ struct Upload::Reading {
     crc = content_crc = crc32c(data, stored);
     if (cipher != nullptr && stored > 0) {
       cipher->seal(place, data, stored);
-      stored += kTagBytes;
+      stored = sealed_bytes(stored, cipher->unit());
       crc = crc32c(data, stored);
     }
     if (all) unchanged = source->unchanged();

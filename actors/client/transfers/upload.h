@@ -7,6 +7,7 @@
 
 #include "actors/client/transfers/block_queue.h"
 #include "actors/client/transfers/block_writer.h"
+#include "actors/client/transfers/compressor.h"
 #include "actors/client/transfers/notes.h"
 #include "actors/client/transfers/placement.h"
 #include "actors/client/transfers/sealed_parts.h"
@@ -18,6 +19,7 @@ namespace dfs {
 // Lives while its run() is awaited. A source of known size that can seek is sent by several streams
 // at once, each with its share of the blocks; any other is read in order, block by block, and each
 // block is kept in memory until it is durable.
+// A compressed source is such a stream.
 class Upload {
  public:
   Upload(Workbench bench, std::shared_ptr<Source> source, std::string path,
@@ -74,6 +76,11 @@ class Upload {
   Task<Result<TransferReport>> put_seekable(uint64_t size);
   Task<Result<TransferReport>> put_stream();
   Task<void> send_stream();
+  Task<Result<TransferReport>> put_in_order();
+  void send_kept(std::shared_ptr<Block> block);
+  bool take_stored(BlockDone block);
+  Seal seal() const;  // without its checksum
+  size_t part_content() const;
   Task<Result<std::string>> read_all();
   Task<Result<TransferReport>> put_inline(std::string content);
   Task<Result<TransferReport>> finish();
@@ -143,9 +150,10 @@ class Upload {
   uint64_t size_ = 0;          // as stored
   std::string ahead_;          // of a stream: read before it was known how to store it
   std::optional<WrappingKey> customer_key_;
-  std::optional<SealedParts> sealed_;    // unless the content is plain
-  Blob sealed_path_;                     // empty: nodes may know the path
-  std::optional<Result<void>> checked_;  // the source, right behind a read of all of it
+  std::optional<SealedParts> sealed_;       // unless the content is plain
+  std::shared_ptr<Compressor> compressor_;  // it is `source_` too, if the pool compresses
+  Blob sealed_path_;                        // empty: nodes may know the path
+  std::optional<Result<void>> checked_;     // the source, right behind a read of all of it
   uint32_t blocks_resent_ = 0;
 };
 

@@ -133,7 +133,7 @@ Task<Result<Answer<CommitFile>>> Upload::commit(CommitFile request) {
 CommitFile Upload::commit_request() const {
   CommitFile request;
   request.path = path_;
-  request.size = content_size_;
+  request.size = compressor_ ? compressor_->content_bytes() : content_size_;
   request.mode = transfer_.options.mode;
   request.given = transfer_.options.given;
   request.expected_version = transfer_.options.expected_version;
@@ -151,10 +151,11 @@ CommitFile Upload::commit_request() const {
       request.layout.overrides.push_back({i, stored_[i].group});
     }
   }
-  if (sealed_) {
-    request.seal = sealed_->seal();
+  request.seal = seal();
+  if (request.seal.changes_bytes()) {
+    const uint32_t crc = compressor_ ? compressor_->content_crc() : sealed_->content_crc();
     // A checksum would give short content away to those who lack the customer's key.
-    request.seal.crc32c = std::exchange(request.crc32c, customer_key_ ? 0 : sealed_->content_crc());
+    request.seal.crc32c = std::exchange(request.crc32c, customer_key_ ? 0 : crc);
   }
   request.writes = writes();
   return request;

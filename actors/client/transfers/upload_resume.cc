@@ -73,15 +73,20 @@ Task<Result<std::string>> Upload::revive(Unfinished unfinished) {
   co_return std::string();
 }
 
+bool Upload::take_stored(BlockDone block) {
+  const ErasureCode& code = placement_.plan().code;
+  if (code.is_set() && block.nodes.size() != code.slots()) return false;
+  bytes_resumed_ += block.length;
+  stored_[block.index] = {block.group, block.epoch, block.crc32c, block.length,
+                          std::move(block.nodes)};
+  return true;
+}
+
 // The blocks to be sent. Those that the interrupted upload had stored count as if this one had.
 std::vector<uint32_t> Upload::missing_blocks() {
   for (BlockDone& block : taken_) {
     if (block.index >= stored_.size() || block.length != length_of(block.index)) continue;
-    const ErasureCode& code = placement_.plan().code;
-    if (code.is_set() && block.nodes.size() != code.slots()) continue;
-    bytes_resumed_ += block.length;
-    stored_[block.index] = {block.group, block.epoch, block.crc32c, block.length,
-                            std::move(block.nodes)};
+    take_stored(std::move(block));
   }
   if (bytes_resumed_ > 0) transfer_.progressed(bytes_resumed_);
   std::vector<uint32_t> missing;

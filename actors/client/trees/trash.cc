@@ -120,7 +120,7 @@ class TrashReader {
       if (!root) root = entry->info;
       if (entry->info.type != FileType::file || entry->info.size == 0) continue;
       const auto file =
-          DFS_AWAIT(client_.open(OpenFile{entry->path, false, at, true, true, false, true}));
+          DFS_AWAIT(client_.open(OpenFile{entry->path, false, at, true, true, false, true, true}));
       if (file) co_return root;
       if (is_retryable(file.code())) co_return file.error();
       forgotten = true;

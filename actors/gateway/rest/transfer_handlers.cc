@@ -141,9 +141,9 @@ Answered get_file(Call call) {
   if (!at.is_now()) {
     DFS_AWAIT_VALUE(at, steady_moment_if_possible(call.client(), at));
   }
-  DFS_AWAIT_VALUE(
-      OpenFileReply file,
-      call.client().open(OpenFile{.path = call.path, .at = at, .slices = true, .codes = true}));
+  DFS_AWAIT_VALUE(OpenFileReply file,
+                  call.client().open(OpenFile{
+                      .path = call.path, .at = at, .slices = true, .codes = true, .frames = true}));
   const InodeInfo& info = file.info;
   const int64_t now_ms = call.session->bus.wall_ms();
   HttpResponse response;

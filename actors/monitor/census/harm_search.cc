@@ -85,7 +85,7 @@ Task<Result<Readability>> HarmSearch::judge_blocks(Slice slice, ObjectRow object
   if (object.absence == Absence::lost) co_return Readability::lost;
   uint32_t index = 0;
   uint64_t end = blocks_on_nodes(object);
-  if (end > 0 && slice.length > 0 && object.seal.cipher == Cipher::none) {
+  if (end > 0 && slice.length > 0 && !object.seal.changes_bytes()) {
     index = static_cast<uint32_t>(slice.object_offset / object.block_bytes);
     end = std::min(end, (slice.object_offset + slice.length - 1) / object.block_bytes + 1);
   }

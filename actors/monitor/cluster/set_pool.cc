@@ -165,6 +165,16 @@ Result<PoolRow> pool_before(VersionedRows& rows, const SetPool& request) {
   return PoolRow{kReplicasDefault, 1, kGroupsDefault, id};
 }
 
+// Clients of earlier releases read no frames. So a pool that they could read gets none by itself.
+Result<void> take_format(const SetPool& request, PoolRow& pool) {
+  if (request.compress != PoolSwitch::as_it_is) pool.compress = request.compress == PoolSwitch::on;
+  if (pool.compress && request.frames == PoolSwitch::off)
+    return refused(request, Code::invalid, "compresses, so it needs frames");
+  if (pool.compress || (request.create && request.encrypted)) pool.frames = true;
+  if (request.frames != PoolSwitch::as_it_is) pool.frames = request.frames == PoolSwitch::on;
+  return {};
+}
+
 std::map<std::string, std::string> pool_event_fields(const std::string& name, const PoolRow& pool) {
   std::map<std::string, std::string> fields = {{"pool", name},
                                                {"replicas", std::to_string(pool.replicas)},
@@ -172,6 +182,7 @@ std::map<std::string, std::string> pool_event_fields(const std::string& name, co
                                                {"groups", std::to_string(pool.groups)},
                                                {"encrypted", pool.key != 0 ? "yes" : "no"}};
   if (pool.code.is_set()) fields["code"] = pool.code.text();
+  if (pool.compress) fields["compress"] = "yes";
   return fields;
 }
 
@@ -188,6 +199,7 @@ Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked) {
   if (!before) return before.error();
   auto after = wanted(request, *before, rows.level() >= kFencingLevel);
   if (!after) return after.error();
+  if (rows.level() >= kFencingLevel) DFS_CHECK(take_format(request, *after));
   if (!after->disk_class.empty()) DFS_CHECK(take_class(rows, request, *before, *after));
   if (after->code != before->code) DFS_CHECK(check_nodes_for(rows, after->code));
   const uint32_t added = request.create ? after->groups : after->groups - before->groups;

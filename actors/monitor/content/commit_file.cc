@@ -25,7 +25,7 @@ Error invalid_layout(const CommitFile& request, const std::string& why) {
 }
 
 uint64_t stored_bytes(const CommitFile& request) {
-  return request.seal.cipher == Cipher::none ? request.size : sealed_bytes(request.size);
+  return request.seal.stored_size(request.size);
 }
 
 // The groups that hold at least one block of the file.
@@ -242,9 +242,10 @@ Result<void> put_object(VersionedRows& rows, const CommitFile& request, Ino ino)
   object.ino = ino;
   object.size = stored_bytes(request);
   object.crc32c = request.crc32c;
-  if (request.seal.cipher != Cipher::none) {
+  if (request.seal.changes_bytes()) {
     object.crc32c = request.seal.crc32c;
-    object.seal = {request.seal.cipher, request.seal.key, 0};
+    object.seal = {request.seal.cipher, request.seal.key,        0, 0,
+                   request.seal.framed, request.seal.compression};
   }
   object.created_ms = rows.time_ms();
   return add_object(rows, request.layout, std::move(object));

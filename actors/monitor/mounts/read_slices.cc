@@ -166,6 +166,7 @@ Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
     if (!file || file->info.size > kSmallWriteBytesMax) continue;
     if (!request.packs && std::ranges::any_of(file->slices, &SliceView::is_packed)) continue;
     if (!request.codes && file->has_coded_objects()) continue;
+    if (!request.frames && file->has_frames()) continue;
     // A reader names the path only in its errors, and needs it only for objects on the nodes.
     if (file->objects.empty()) file->path.clear();
     bytes += encode(*file).size() + file->objects.size() * kGrantBytes;

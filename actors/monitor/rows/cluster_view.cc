@@ -34,7 +34,8 @@ Result<void> load_pools(Rows& rows, ClusterMap& map) {
       return false;
     }
     map.pools.push_back({std::string(key.substr(1)), row->replicas, row->min_copies, row->groups,
-                         row->id, row->key != 0, row->code, row->disk_class, row->retired});
+                         row->id, row->key != 0, row->code, row->disk_class, row->retired,
+                         row->frames, row->compress});
     return true;
   }));
   if (failed) return *failed;

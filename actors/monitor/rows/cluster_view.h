@@ -50,6 +50,7 @@ class ClusterView {
   bool is_up(NodeId id) const;
   // Whether all heads, and all nodes that are up, serve coded blocks to a client without codes.
   bool serves_whole_blocks() const { return level_ >= kServersLevel && !has_old_nodes_; }
+  bool serves_frames() const { return level_ >= kFencingLevel; }
   // All a client needs to reach a group, or the band that begins there; nodes in `shun` are not
   // flagged up.
   GroupRoute route(GroupId id, const std::vector<NodeId>& shun = {}) const;

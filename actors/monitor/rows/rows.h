@@ -219,8 +219,10 @@ struct PoolRow {
   ErasureCode code = {};        // as in PoolView; it never changes
   std::string disk_class = {};  // empty: every disk
   bool retired = false;         // it counts only while none of its groups is used
+  bool frames = false;          // these two as in PoolView
+  bool compress = false;
   Redundancy redundancy() const { return {replicas, code}; }
-  DFS_FIELDS(replicas, min_copies, groups, id, key, code, disk_class, retired)
+  DFS_FIELDS(replicas, min_copies, groups, id, key, code, disk_class, retired, frames, compress)
 };
 
 // A key that a pool has or had. Its id is in the key of the row.

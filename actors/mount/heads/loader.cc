@@ -60,7 +60,7 @@ Task<bool> Loader::load_small_files(Ino first, Caller as) {
   Listing& listing = *tree_.find(name.directory)->listing;
   const size_t wanted = std::min<size_t>(kSmallFilesAheadMax, size_t{4} * listing.reads);
   listing.reads = 1;
-  ReadSmallFiles request{{first}, as, memory_.session.id(), true, true};
+  ReadSmallFiles request{{first}, as, memory_.session.id(), true, true, true};
   size_t bytes = tree_.find(first)->info.size;
   size_t passed = 0;
   for (auto next = listing.names.upper_bound(name.name);

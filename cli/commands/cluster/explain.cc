@@ -59,7 +59,7 @@ int explain_path(Context& context, const ClusterMap& map, const std::string& tex
   }
   // A stale read leaves the leases as they are.
   auto opened = context.session().run<OpenFileReply>([&](Client& client) {
-    return client.open(OpenFile{*path, !leases->empty(), {}, true, true, false, true});
+    return client.open(OpenFile{*path, !leases->empty(), {}, true, true, false, true, true});
   });
   if (opened.code() == Code::is_directory) {
     if (leases->empty() && !context.json()) {

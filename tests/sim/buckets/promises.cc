@@ -9,8 +9,11 @@ namespace {
 
 Task<Result<SliceList>> slices_of_key(Client& client, KeyName name, FileRange range) {
   // Every other reader leaves the packs to the heads, as the clients of earlier releases do.
-  const OpenKey request{
-      .name = name, .range = range, .packs = name.key.size() % 2 == 0, .codes = true};
+  const OpenKey request{.name = name,
+                        .range = range,
+                        .packs = name.key.size() % 2 == 0,
+                        .codes = true,
+                        .frames = true};
   DFS_AWAIT_VALUE(KeyView view, ask_monitor(client, request));
   co_return std::move(view.content);
 }

@@ -97,7 +97,8 @@ class S3Door : public Door {
 };
 
 Task<Result<SliceList>> locate_key(Client& client, KeyName name, FileRange range) {
-  const OpenKey request{.name = std::move(name), .range = range, .packs = true, .codes = true};
+  const OpenKey request{
+      .name = std::move(name), .range = range, .packs = true, .codes = true, .frames = true};
   DFS_AWAIT_VALUE(KeyView view, ask_monitor(client, request));
   co_return std::move(view.content);
 }

@@ -352,7 +352,8 @@ TEST_SUITE("sim") {
     CHECK(site.status().vault.lost_objects == 1);
     CHECK(site.has("/damaged", noise_of(3)));
     for (const char* path : {"/cold/a", "/cold/b"}) {
-      CHECK(site.ask(OpenFile{.path = path, .codes = true}).layout.code == ErasureCode{2, 1});
+      CHECK(site.ask(OpenFile{.path = path, .codes = true, .frames = true}).layout.code ==
+            ErasureCode{2, 1});
     }
     CHECK(site.has("/cold/b", noise_of(4)));
     CHECK(site.status().pools.front().replicas == 2);
