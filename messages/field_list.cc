@@ -12,14 +12,14 @@ std::string_view name_of(const FieldList::Field& field) {
   return {field.name, field.name_size};
 }
 
-// False, zero, or an empty text, list or blob.
+// False, zero, or an empty text, list, map or blob.
 bool is_blank(const FieldList::Field& field) {
   using namespace std::string_view_literals;
   std::string bytes;
   Writer writer(bytes);
   field.codec->write(writer, field.value);
   return bytes == "\xc2" || bytes == "\0"sv || bytes == "\xa0" || bytes == "\x90" ||
-         bytes == "\xc4\0"sv;
+         bytes == "\x80" || bytes == "\xc4\0"sv;
 }
 
 }  // namespace
