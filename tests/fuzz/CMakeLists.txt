@@ -3,9 +3,13 @@
 #   build/fuzz/bin/fuzz_segment -max_total_time=30 build/fuzz/corpus_segment
 #   build/fuzz/bin/fuzz_s3_chunks -max_total_time=30
 #   build/fuzz/bin/fuzz_s3_formats -max_total_time=30
+#   build/fuzz/bin/fuzz_frames -max_total_time=30
 add_executable(fuzz_decode decode.cc)
 target_link_libraries(fuzz_decode PRIVATE dfs_messages)
 target_link_options(fuzz_decode PRIVATE -fsanitize=fuzzer)
+add_executable(fuzz_frames frames.cc ${PROJECT_SOURCE_DIR}/messages/frames/frames.cc)
+target_link_libraries(fuzz_frames PRIVATE dfs_messages zstd)
+target_link_options(fuzz_frames PRIVATE -fsanitize=fuzzer)
 add_executable(fuzz_segment
   segment.cc
   ${PROJECT_SOURCE_DIR}/actors/disk.cc

@@ -14,7 +14,7 @@ KINDS = ("everything vault codes archive mounts buckets cluster foresight locks 
          "servers").split()
 SEEDS_IN_A_PIECE = 50
 SEED_HOURS = 2  # of one processor, for all kinds together
-FUZZ_TARGETS = ("decode", "segment", "s3_chunks", "s3_formats")
+FUZZ_TARGETS = ("decode", "segment", "s3_chunks", "s3_formats", "frames")
 FUZZ_MINUTES = 10
 FAILED_LOGS = "build/test-logs/failed"
 

@@ -2,6 +2,7 @@ dfs_test_suite(messages
   clocks_test.cc
   codec_test.cc
   dispatch_test.cc
+  frames_test.cc
   golden_test.cc
   head_limits_test.cc
   hostile_test.cc
