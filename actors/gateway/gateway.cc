@@ -5,6 +5,7 @@
 #include "actors/gateway/events/senders.h"
 #include "actors/gateway/front.h"
 #include "actors/gateway/http/port.h"
+#include "actors/gateway/http/text.h"
 #include "actors/gateway/servers.h"
 #include "actors/gateway/tls/cluster_tls.h"
 
@@ -14,6 +15,13 @@ namespace {
 
 constexpr Duration kPolicyAgain = std::chrono::milliseconds(100);
 constexpr Duration kSchemeAwaited = std::chrono::seconds(3);
+
+// The files of the console, its first questions, probes and metrics must work without a leader.
+bool tells_of_outage(const gateway::HttpRequest& request) {
+  if (!gateway::is_among(request.method, "GET HEAD")) return false;
+  return gateway::is_among(request.path, "/api/v1/welcome /api/v1/health /api/v1/openapi.json") ||
+         !gateway::is_among(request.path, "/api/* /dav /dav/* /s/* /share/*");
+}
 
 gateway::s3::Settings with_targets(gateway::s3::Settings s3, const gateway::Webhooks& webhooks) {
   for (const auto& [name, webhook] : webhooks) s3.targets.insert(name);
@@ -89,8 +97,21 @@ struct Gateway::State {
       return door->answer(std::move(request));
     };
   }
-  gateway::HttpAnswer answer_web() { return answer_of(&front); }
+  gateway::HttpAnswer answer_web() {
+    return [this, door = answer_of(&front)](std::shared_ptr<gateway::HttpRequest> request) {
+      const bool may_begin =
+          tls.scheme() != gateway::Scheme::unknown || request->secure || tells_of_outage(*request);
+      return may_begin ? door(std::move(request)) : answer_with_settings(std::move(request));
+    };
+  }
   gateway::HttpAnswer answer_s3() { return answer_of(&s3); }
+
+  // If they turn TLS on, the PlainGate ends this flow.
+  Task<gateway::HttpResponse> answer_with_settings(std::shared_ptr<gateway::HttpRequest> request) {
+    const Result<void> known = DFS_AWAIT(front.heads().await_settings());
+    if (!known) co_return gateway::error_response(known.error());
+    co_return DFS_AWAIT(front.answer(request));
+  }
 
   void hand_over(Kind kind, size_t actor, std::shared_ptr<gateway::HttpConnection> connection) {
     crew->tell(actor, [kind, connection = std::move(connection)](Member& member) {

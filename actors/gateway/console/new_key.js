@@ -14,8 +14,8 @@ const day_ms = 86400000;
 export const s3_remark = ({ url, guessed }) => (!url ? notice("weak", t("s3_unknown"))
   : guessed && notice("weak", t("s3_guessed", { url })));
 
-export const authority_link = () =>
-  h("a", { href: address("tls/authority"), download: "zdfs-ca.crt" }, t("tls_download"));
+export const authority_link = () => h("a",
+  { class: "button", href: address("tls/authority"), download: "zdfs-ca.crt" }, t("tls_download"));
 
 const order_of = (kind, { other }, { label, read_only, days, below }) => ({ kind, label,
   below: below || undefined, user: other || undefined, read_only: Boolean(read_only),
