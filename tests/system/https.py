@@ -153,6 +153,7 @@ def certificates_renew_themselves_and_a_restart_lets_no_password_in(t):
     cluster.kill("gateway-1")
     cluster.start("gateway-1")
     web, _ = doors_of(cluster)
+    check_equal(plain(web, "GET", "/").status, 200, "the console, which tells of the outage")
     password = read_bytes(os.path.join(cluster.directory, "conf", "admin-password")).decode()
     early = http.client.HTTPConnection(*web, timeout=60)
     early.request("MKCOL", "/dav/early", headers=basic("admin", password))
@@ -173,8 +174,9 @@ def the_status_warns_of_plain_http_until_all_gateways_have_tls(t):
     server.wait_healthy(heads=1, nodes=1)
     shell_on(server, manual_block(PAGE, "on"))
     wait_until(lambda: not warning(), "the end of the warning")
-    key = read_bytes(f"{server.data}/keys/cluster.pub").decode().split()[-1]
-    server.begin("dfsd", "gateway", "--listen", "0.0.0.0:8081", f"--cluster-key={key}")
+    key = read_bytes(f"{server.data}/keys/cluster.pub").decode().split('"')[-2]
+    server.says("ready", server.begin("dfsd", "gateway", "--listen", "0.0.0.0:8081",
+                                      f"--cluster-key={key}"))
     wait_until(lambda: "s3-ticket" in warning(), "the warning of a gateway without a key")
 
 
@@ -197,9 +199,10 @@ def chromium_aws_and_curl_accept_a_cluster_that_was_founded_with_tls(t):
         check("ready" in said and "photos" in said, said)
 
     def opens_console():
-        return "<title>ZDFS" in client.begin(
+        browser = client.begin(
             "chromium-headless-shell", "--no-sandbox", "--disable-background-networking",
-            "--dump-dom", f"http://{second.address}:8080/").finish(None).out
+            "--dump-dom", f"http://{second.address}:8080/")
+        return browser.wait() == 0 and "<title>ZDFS" in browser.out
     check(not opens_console(), "Chromium trusts a stranger")
     shell_on(client, manual_block(PAGE, "chromium"))
     check(opens_console(), "Chromium refuses the cluster")
@@ -208,6 +211,23 @@ def chromium_aws_and_curl_accept_a_cluster_that_was_founded_with_tls(t):
     first.start("--tls")
     wait_until(lambda: client.begin("curl", "-s", f"http://{first.address}:8080/api/v1/welcome")
                .finish().out.startswith("{"), "tls off wins over the flag")
+
+
+@test
+@about_failures
+def the_authority_outlives_a_new_sealing_key_and_the_founder(t):
+    first, second, third = Farm(t, "a", "b", "c").hosts
+    welcome = welcome_of(first.start("--tls").out)
+    for server in (second, third):
+        server.start("--join", welcome["invitation"])
+    first.wait_healthy(heads=3, nodes=3)
+    authority = second.file("ca", first.ctl("tls", "authority").out.encode())
+    first.ctl("cluster", "change-sealing-key")
+    first.server.end()
+    third.server.end()
+    third.start()
+    asking = ("curl", "-sf", "--cacert", authority, f"https://{third.address}:8080/health/ready")
+    wait_until(lambda: second.begin(*asking).wait() == 0, "a certificate of the new leader", 90)
 
 
 @test
