@@ -5,7 +5,7 @@ import urllib.parse
 
 from administration import browser_at, changes_of, first_server
 from gateway_client import Browser, log_in_administrator
-from outside_servers import PEOPLE, Directory, person_entry
+from outside_servers import Directory, person_entry
 from people import DENIED, add_user
 from s3_client import S3, s3_of
 from s3_keys import CLUSTER_ISSUER, ENDED, USAGE, OfRole, SigningKey, wait_for
@@ -55,7 +55,8 @@ def links_and_keys_do_not_open_the_next_persons_files(t):
     key.get("/box/file", wanted=ENDED)
     stranger.api("GET", "files/home/zoe/diary", headers=bearer, wanted=401)
     stranger.ask("GET", "/dav/home/zoe/diary", headers=bearer, wanted=401)
-    said = admin.ctl("--ticket", token, "cat", "/home/zoe/diary", wanted=DENIED).err
+    shown = "@" + write_bytes(t.path("token"), token.encode())
+    said = admin.ctl("--ticket", shown, "cat", "/home/zoe/diary", wanted=DENIED).err
     check("was replaced" in said, said)
 
 
@@ -68,7 +69,7 @@ def user_bind_warns_of_a_leaver(t):
     for name in ("ada", "eva"):
         directory.change(person_entry(name))
         browser.log_in(name, name + "'s password")
-    directory.change(f"dn: uid=ada,{PEOPLE}\nchangetype: delete\n")
+    directory.change(person_entry("ada").splitlines()[0] + "\nchangetype: delete\n")
     wait_until(lambda: "left" in servers.ctl("user", "list").out, "ada has left")
     for name in ("ada", "eva"):
         said = servers.ctl("user", "bind", "--source", "ldap", name).err
