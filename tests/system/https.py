@@ -222,7 +222,7 @@ def the_authority_outlives_a_new_sealing_key_and_the_founder(t):
         server.start("--join", welcome["invitation"])
     first.wait_healthy(heads=3, nodes=3)
     authority = second.file("ca", first.ctl("tls", "authority").out.encode())
-    first.ctl("cluster", "change-sealing-key")
+    first.ctl("cluster", "change-sealing-key", f"{first.home}/zdfs.keys")
     first.server.end()
     third.server.end()
     third.start()
