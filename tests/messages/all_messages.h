@@ -14,6 +14,7 @@
 #include "actors/monitor/rows/machine_rows.h"
 #include "actors/monitor/rows/move_rows.h"
 #include "actors/monitor/rows/probe_entry.h"
+#include "actors/monitor/rows/sealing_row.h"
 #include "actors/monitor/rows/tally_rows.h"
 #include "actors/monitor/vault/commands.h"
 #include "messages/agents.h"
@@ -32,6 +33,7 @@
 #include "messages/cluster/moves.h"
 #include "messages/cluster/passes.h"
 #include "messages/cluster/probes.h"
+#include "messages/cluster/sealing.h"
 #include "messages/cluster/servers.h"
 #include "messages/cluster/space.h"
 #include "messages/cluster/tls.h"
@@ -98,7 +100,6 @@ void for_each_type(Visitor& visit) {
   using namespace lock;
 #define DFS_TYPE(name, number) \
   if constexpr (is_sent(Type{number}) == sent) visit.template operator()<name>();
-#include "messages/cluster/sealing.h"
 #include "messages/type_list.inc"
 #undef DFS_TYPE
 }
