@@ -44,6 +44,14 @@ namespace operations {
 
 using State = Monitor::State;
 
+// The folder cluster/ lies below history/, so it cannot take this step itself.
+Result<Done> change_heads(VersionedRows& rows, const ChangeMembers& request) {
+  if (rows.level() < kFencingLevel && request.level >= kFencingLevel) {
+    DFS_CHECK(anchor_stored_schedules(rows));
+  }
+  return change_members(rows, request);
+}
+
 template <auto Function>
 constexpr bool kIsGiven = !std::is_null_pointer_v<decltype(Function)>;
 
@@ -458,7 +466,7 @@ constexpr OperationRow kRows[] = {
     log_only<NoteKeyChange, note_key_change, kFencingLevel>(),
     log_only<UseSealingKey, use_sealing_key, kFencingLevel>(),
     log_only<BecomeLeader, become_leader>(),
-    log_only<ChangeMembers, change_members>(),
+    log_only<ChangeMembers, change_heads>(),
 };
 // clang-format on
 

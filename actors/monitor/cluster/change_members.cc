@@ -1,7 +1,6 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/operations.h"
-#include "actors/monitor/history/schedules.h"
 #include "actors/monitor/tallies/tallies.h"
 #include "actors/monitor/tree/anchors.h"
 #include "actors/monitor/tree/operations.h"
@@ -59,7 +58,6 @@ Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request) {
   if (reaches(kSharingLevel)) DFS_CHECK(begin_sharing_index(rows));
   if (reaches(kServersLevel)) DFS_CHECK(bind_stored_policies(rows));
   if (reaches(kFencingLevel)) DFS_CHECK(anchor_stored_sessions(rows));
-  if (reaches(kFencingLevel)) DFS_CHECK(anchor_stored_schedules(rows));
   // A new or small cluster is done with this step.
   if (reaches(kServersLevel)) DFS_CHECK(count_for_tallies(rows, BuildTallies().limit));
   rows.put(keys::heads(), std::move(heads));
