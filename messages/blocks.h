@@ -30,6 +30,16 @@ struct ChainNode {
   DFS_FIELDS(node, endpoint)
 };
 
+// Of an object in which a move has given the content of another one a new format.
+struct Descent {
+  ObjectId first = 0;  // the upload that brought the content; it orders the files of a rebuild
+  ObjectId named = 0;  // the object that the files name
+  uint64_t proof = 0;  // of `named`, for a restore (packs/descent_proof.h)
+  bool operator==(const Descent&) const = default;
+  static constexpr size_t kFieldsWrittenAlways = 0;
+  DFS_FIELDS(first, named, proof)
+};
+
 // What a file's first block tells of the file besides its path, so that a namespace can be rebuilt
 // from blocks alone: as its writer knew it when it began.
 struct FileHint {
@@ -37,7 +47,7 @@ struct FileHint {
   uint64_t block_bytes = 0;    // 0: not known
   uint32_t mode = 0;
   int64_t written_ms = 0;  // the writer's wall clock
-  Seal seal = {};          // of an encrypted object; its crc32c is not known yet
+  Seal seal = {};          // of an encrypted or compressed object; its crc32c is not known yet
   Blob sealed_path = {};   // its path, encrypted (key_wrap.h); there is no path_hint then
   Ino ino = 0;             // of an object that was written into an existing file
   // Where the object lies in its file, if it is not the whole content.
@@ -46,8 +56,13 @@ struct FileHint {
   // It is a pack (doors/packs.h). `sealed_path` then has StoredPack::key.
   static constexpr uint64_t kPack = UINT64_MAX - 2;
   uint64_t file_offset = kWhole;
+  Descent descent = {};
+  bool framed_pack = false;  // some of its members have frames
+  bool has_frames() const { return framed_pack || seal.has_frames(); }
   bool operator==(const FileHint&) const = default;
-  DFS_FIELDS(size, block_bytes, mode, written_ms, seal, sealed_path, ino, file_offset)
+  static constexpr size_t kFieldsWrittenAlways = 8;
+  DFS_FIELDS(size, block_bytes, mode, written_ms, seal, sealed_path, ino, file_offset, descent,
+             framed_pack)
 };
 
 // The reply to the last part means: the whole block is on stable storage, checksums verified, on

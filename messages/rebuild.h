@@ -60,12 +60,13 @@ struct HintList {
 // Only the first block of a file tells of the file. Each shard tells of its block.
 struct ReadHints {
   std::vector<BlockName> blocks;
-  bool pools = false;  // the answer has them too
+  bool pools = false;   // the answer has them too
+  bool frames = false;  // the asker knows frames; else a hint with them makes the answer `invalid`
   using Reply = HintList;
   const char* invalid() const {
     return blocks.size() > kHintsMax ? "more than 200 blocks" : nullptr;
   }
-  DFS_MESSAGE(ReadHints, blocks, pools)
+  DFS_MESSAGE(ReadHints, blocks, pools, frames)
 };
 
 struct RebuildStatus {
@@ -148,16 +149,19 @@ struct FoundFile {
   uint32_t mode = 0644;
   int64_t written_ms = 0;
   Layout layout;
-  Seal seal = {};  // of an encrypted object; then `size` and `crc32c` are of what is stored
+  Seal seal = {};            // with one, `size` and `crc32c` are of what is stored
   uint64_t file_offset = 0;  // of the object in its file
   ObjectId onto = 0;         // not 0: it is written over the file that this object was imported as
   // Not 0: `layout` is that of an imported pack (doors/found_packs.h), and the bytes are this
   // member of it, counted from 1.
   uint32_t member = 0;
-  uint32_t onto_member = 0;       // likewise, of `onto`
+  uint32_t onto_member = 0;  // likewise, of `onto`
+  // Not 0: it becomes no file. It has the content of this object, whose blocks are gone.
+  ObjectId stands_for = 0;
+  static constexpr size_t kFieldsWrittenAlways = 12;
   std::string lost_name() const;  // in /lost+found: "1f.holiday.mkv"; of a member "1f-7.notes.txt"
   DFS_FIELDS(path, name, size, crc32c, mode, written_ms, layout, seal, file_offset, onto, member,
-             onto_member)
+             onto_member, stands_for)
 };
 // Where file i of the request is now: at its path, or, when it had none or something else is there,
 // in /lost+found.

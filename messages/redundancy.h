@@ -66,6 +66,7 @@ class Redundancy {
 // and writes whole blocks for it. The number of such a group is that of the band with this bit.
 inline constexpr uint32_t kWholeBand = 1U << 31;
 inline constexpr uint32_t kWholeBlocksLevel = 4;  // of a storage node that does so
+inline constexpr uint32_t kFramesLevel = 5;       // of one that keeps the frames in a FileHint
 constexpr bool is_whole_band(uint32_t group) {
   return (group & kWholeBand) != 0;
 }

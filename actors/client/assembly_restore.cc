@@ -1,9 +1,10 @@
 // What an assembly makes of content that a restored table knows, and that has moved since: objects
-// in other pools, and members in other packs.
+// in other pools or formats, and members in other packs.
 #include <algorithm>
 #include <tuple>
 
 #include "actors/client/assembly.h"
+#include "messages/packs/descent_proof.h"
 
 namespace dfs {
 
@@ -18,11 +19,13 @@ std::optional<ImportPack> import_of(const FoundFile& pack, const Blob& key,
                                     const std::vector<PlacedEntry>& table) {
   ImportPack import{{{}, pack.size, pack.crc32c, key}};
   import.pack.object.layout = pack.layout;
-  for (const PlacedEntry& placed : table) {
-    import.members.push_back({placed.offset, placed.entry.length});
+  uint64_t end = 0;
+  for (const auto& [offset, entry] : table) {
+    import.members.push_back({offset, entry.length});
+    if (!entry.frames.empty()) import.pack.framed.push_back({offset, entry.frames});
+    end = offset + bytes_in_pack(entry.length, entry.frames);
   }
-  const bool fits = !table.empty() && import.invalid() == nullptr &&
-                    import.members.back().end() + kTagBytes <= pack.size;
+  const bool fits = !table.empty() && import.invalid() == nullptr && end <= pack.size;
   return fits ? std::optional(std::move(import)) : std::nullopt;
 }
 
@@ -142,6 +145,53 @@ void Assembly::hold_leftovers(const Object& object, std::map<GroupId, Holding>& 
       holdings[copy.group].nodes.try_emplace(copy.node);
     }
   }
+}
+
+std::vector<ObjectId> Assembly::ancestors_wanted() const {
+  std::set<ObjectId> wanted;
+  for (const auto& [id, object] : objects_) {
+    if (!object.known) wanted.insert(object.hint.file.descent.named);
+  }
+  wanted.erase(0);
+  return {wanted.begin(), wanted.end()};
+}
+
+void Assembly::add_ancestor(const ObjectFacts& facts) {
+  ancestors_[facts.object] = facts;
+  add(facts);
+}
+
+bool Assembly::has_lost_blocks(ObjectId named) const {
+  auto stored = ancestors_.find(named);
+  if (stored->second.parts.size() == 1) stored = ancestors_.find(stored->second.parts.front());
+  if (stored == ancestors_.end() || !stored->second.has_blocks()) return false;
+  const ObjectFacts& row = stored->second;
+  if (!objects_.contains(row.object)) return true;
+  Assembled unused;
+  const ChosenBlocks blocks = follow(objects_.at(row.object), unused);
+  return blocks.size() * row.layout.block_bytes < row.size || fewest_copies(blocks) == 0;
+}
+
+// A successor may never have been committed. So it replaces only an object that is not whole.
+void Assembly::take_successors(const std::map<ObjectId, uint32_t>& copies, Assembled& out) const {
+  std::map<ObjectId, AssembledFile*> best;
+  for (AssembledFile& file : out.files) {
+    const ObjectId id = file.found.layout.object;
+    const FileHint& hint = objects_.at(id).hint.file;
+    const auto named = ancestors_.find(hint.descent.named);
+    if (named == ancestors_.end() || named->second.proof == 0) continue;
+    if (hint.descent.proof != proof_of_descent(named->second.proof, id)) continue;
+    const bool is_whole = file.blocks_missing == 0 && file.bytes == hint.size && copies.at(id) > 0;
+    if (!is_whole || !has_lost_blocks(named->first)) continue;
+    AssembledFile*& chosen = best[named->first];
+    if (chosen == nullptr || copies.at(id) >= copies.at(chosen->found.layout.object))
+      chosen = &file;
+  }
+  for (const auto& [named, file] : best) {
+    file->found.stands_for = named;
+    out.successors.push_back(file->found);
+  }
+  std::erase_if(out.files, [](const AssembledFile& file) { return file.found.stands_for != 0; });
 }
 
 // A member whose own pack is gone goes to the best whole pack that has it. A member that the table

@@ -30,11 +30,8 @@ class Inventory {
     for (const ObjectFacts& facts : rows.objects) assembly_.add(facts);
     tell("reading names");
     for (const NodeView& node : options_.nodes) DFS_AWAIT_OK(read_pools(node));
-    while (true) {
-      wanted_ = assembly_.hints_wanted();
-      if (wanted_.empty()) break;
-      DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return read(node); }));
-    }
+    DFS_AWAIT_OK(read_hints());
+    if (options_.restored) DFS_AWAIT_OK(read_ancestors());
     assembly_.drop_odd_copies();
     DFS_AWAIT_OK(read_tables());
     co_return assembly_.assemble();
@@ -138,6 +135,28 @@ class Inventory {
     co_return Result<void>();
   }
 
+  Task<Result<void>> read_hints() {
+    while (true) {
+      wanted_ = assembly_.hints_wanted();
+      if (wanted_.empty()) co_return Result<void>();
+      DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return read(node); }));
+    }
+  }
+
+  // The second round has the successors that the table knows.
+  Task<Result<void>> read_ancestors() {
+    std::vector<ObjectId> wanted = assembly_.ancestors_wanted();
+    for (int round = 0; round < 2 && !wanted.empty(); ++round) {
+      DFS_AWAIT_VALUE(const ObjectFactsList rows, describe_all(&calls_, wanted));
+      wanted.clear();
+      for (const ObjectFacts& facts : rows.objects) {
+        assembly_.add_ancestor(facts);
+        if (facts.parts.size() == 1) wanted.push_back(facts.parts.front());
+      }
+    }
+    co_return DFS_AWAIT(read_hints());
+  }
+
   Task<Result<void>> read_pools(NodeView node) {
     const ReadHints request{{}, true};
     DFS_AWAIT_VALUE(const Answer<ReadHints> list, ask_node(node, request));
@@ -148,7 +167,7 @@ class Inventory {
   Task<Result<void>> read(NodeView node) {
     const std::vector<BlockName> blocks = std::move(wanted_[node.node]);
     for (size_t begin = 0; begin < blocks.size() && !error_; begin += kHintsMax) {
-      ReadHints request;
+      ReadHints request{.blocks = {}, .frames = true};
       const size_t end = std::min(blocks.size(), begin + kHintsMax);
       request.blocks.assign(blocks.begin() + static_cast<ptrdiff_t>(begin),
                             blocks.begin() + static_cast<ptrdiff_t>(end));

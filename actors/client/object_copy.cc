@@ -93,7 +93,7 @@ Task<Result<ObjectLabel>> label_of_object(Calls* calls, SliceList object) {
     if (route.group != layout.group_of(0)) continue;
     for (const GroupMember& member : route.members) {
       if (!member.up) continue;
-      ReadHints request;
+      ReadHints request{.blocks = {}, .frames = true};
       request.blocks.push_back({layout.object, 0, route.group + member.slot});
       CallOptions call;
       call.deadline = kHintDeadline;
@@ -133,7 +133,9 @@ Task<Result<void>> copy_object(Workbench bench, ObjectCopy order) {
 Task<Result<void>> store_object(Workbench bench, ObjectArrival order) {
   Upload upload(bench, std::make_shared<ArrivingBytes>(order),
                 "object " + std::to_string(order.object),
-                options_of_copy(order.label.hint.block_bytes, 1, kArrivalDeadline));
+                options_of_copy(order.label.hint.block_bytes, 1,
+                                order.format ? kCopyDeadline : kArrivalDeadline));
+  if (order.format) upload.use_format(*order.format);
   upload.make_move({order.object, order.grant, order.pool}, {order.label.path, order.label.hint},
                    order.commit);
   DFS_AWAIT_OK(upload.run());

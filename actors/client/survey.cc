@@ -44,7 +44,7 @@ Task<void> read_headers(Calls* calls, const Inquiry* inquiry, Inquiries* all) {
   }
   while (!names.empty()) {
     const auto first = names.end() - static_cast<ptrdiff_t>(std::min(names.size(), kHintsMax));
-    ReadHints request;
+    ReadHints request{.blocks = {}, .frames = true};
     request.blocks.assign(first, names.end());
     names.erase(first, names.end());
     CallOptions options;

@@ -137,6 +137,7 @@ Result<SliceList> TableQuestions::read_past_slices(Rows& rows, const ReadPastSli
                                                    const Requester& who) {
   PastReads past(rows, replica_.applied(), who);
   DFS_VALUE(SliceList slices, past.read_slices(request, cluster_, pool_keys_.unwrapper(rows)));
+  if (!request.frames && slices.has_frames()) return needs_frame_reader(slices.path);
   grant_reading(slices, who);
   return slices;
 }

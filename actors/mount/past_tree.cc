@@ -224,7 +224,7 @@ Task<Result<PastTree::Opened>> PastTree::open(Who who, Node node, OpenMode mode)
   if (mode.write) co_return posix_error(EROFS);
   DFS_CO_VALUE(const PastView view, view_of(node));
   const FileRange start{0, kSmallWriteBytesMax};
-  ReadPastSlices request{{.executes = mode.executes}, who.as, start};
+  ReadPastSlices request{{.executes = mode.executes}, who.as, start, true};
   DFS_AWAIT_VALUE(SliceList first, ask_about(node, request));
   PastPlace place = request.place;
   place.hidden = false;  // an open file stays readable while the cluster has it
@@ -248,7 +248,7 @@ Task<Result<PastTree::Opened>> PastTree::open(Who who, Node node, OpenMode mode)
 }
 
 Task<Result<SliceList>> PastTree::read_slices(PastPlace place, Caller as, FileRange range) {
-  return ask(ReadPastSlices{std::move(place), std::move(as), range});
+  return ask(ReadPastSlices{std::move(place), std::move(as), range, true});
 }
 
 // The kernel asks for these before it lets a caller pass, unless it has them in its cache.

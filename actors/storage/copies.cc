@@ -131,7 +131,7 @@ void Copies::on(const Envelope& request, const ReadHints& wanted, std::vector<Po
   for (const BlockName& block : wanted.blocks) {
     keys.push_back({block.object, block.index, block.group});
   }
-  store_.headers(keys, [this, asker = origin_of(request), keys,
+  store_.headers(keys, [this, asker = origin_of(request), keys, knows_frames = wanted.frames,
                         pools = std::move(pools)](Volumes::Headers headers) {
     HintList list{{}, pools};
     for (size_t i = 0; i < keys.size(); ++i) {
@@ -141,6 +141,13 @@ void Copies::on(const Envelope& request, const ReadHints& wanted, std::vector<Po
       hint.group = keys[i].group;
       hint.found = headers[i].has_value();
       if (!hint.found) continue;
+      if (!knows_frames && headers[i]->file_hint.has_frames()) {
+        // After `unsupported`, an older node would copy the block without its hint.
+        const Error old{Code::invalid,
+                        "this node has content that is compressed or has frames, and this program "
+                        "is too old for it; use a newer version"};
+        return (void)bus_.reply(reply_to(asker, ErrorReply::of(old)));
+      }
       hint.path = std::move(headers[i]->path_hint);
       Result<FileHint> file =
           membership_.pack_keys().for_network(hint.object, headers[i]->file_hint);

@@ -201,7 +201,7 @@ Task<Result<CopyCheck>> DeletionProver::block_at(Home home, BlockView shard) {
   const Link link = witnesses.members.front().endpoint;
   const std::string name = "storage/" + std::to_string(witnesses.members.front().node);
   if (home.slots > 1) {
-    ReadHints request;
+    ReadHints request{.blocks = {}, .frames = true};
     request.blocks.push_back({key.object, key.index, key.group});
     DFS_AWAIT_VALUE(const Answer<ReadHints> told, calls_.call(link, name, request, CallOptions()));
     if (told.message.hints.empty() || !told.message.hints.front().found) co_return missing;

@@ -143,7 +143,7 @@ Filler::Copied Filler::own_trouble(const Error& error, const FillSource& source,
 // the heads gone, the file would have lost its name. A node too old to be asked has no such hint
 // read.
 Task<Result<HintView>> Filler::hint_of(BlockKey key, FillSource source) {
-  ReadHints request;
+  ReadHints request{.blocks = {}, .frames = true};
   request.blocks.push_back({key.object, key.index, key.group});
   Result<Answer<ReadHints>> answer = DFS_AWAIT(ask(source, std::move(request)));
   if (answer.code() == Code::unsupported) co_return HintView();

@@ -92,7 +92,7 @@ Task<void> Membership::keep_joining() {
               .rack = settings_.rack,
               .total_bytes = vitals.total_bytes,
               .used_bytes = vitals.used_bytes,
-              .feature_level = kWholeBlocksLevel,
+              .feature_level = kFramesLevel,
               .node = identity().node,
               .token = shows_token ? token_ : std::string(),
               .key = settings_.key,

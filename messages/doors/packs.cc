@@ -1,6 +1,13 @@
 #include "messages/doors/packs.h"
 
+#include <algorithm>
+
 namespace dfs {
+
+MemberFrames StoredPack::frames_at(uint64_t offset) const {
+  const auto member = std::ranges::find(framed, offset, &FramedMember::offset);
+  return member == framed.end() ? MemberFrames() : member->frames;
+}
 
 const char* StoredPack::invalid() const {
   if (object.layout.object == 0) return "the pack is object 0";

@@ -36,7 +36,15 @@ struct PackEntry {
   // Only the packer knows these. With them, a restore finds a member whose former pack is gone.
   ObjectId object = 0;
   uint64_t proof = 0;  // that a head has written `object`
-  DFS_FIELDS(length, path, ino, mode, written_ms, file_offset, crc32c, object, proof)
+  MemberFrames frames = {};
+  static constexpr size_t kFieldsWrittenAlways = 9;
+  DFS_FIELDS(length, path, ino, mode, written_ms, file_offset, crc32c, object, proof, frames)
+};
+
+struct FramedMember {
+  uint64_t offset = 0;
+  MemberFrames frames = {};
+  DFS_FIELDS(offset, frames)
 };
 
 // A pack whose blocks are durable.
@@ -44,10 +52,14 @@ struct StoredPack {
   StoredObject object;  // without a seal
   uint64_t size = 0;
   uint32_t crc32c = 0;
-  Blob key = {};  // in an encrypted pool, the wrapped key of the plan
+  Blob key = {};                          // in an encrypted pool, the wrapped key of the plan
+  std::vector<FramedMember> framed = {};  // the other members have no frames
+  bool compressed = false;                // the writer has tried to compress each member
+  MemberFrames frames_at(uint64_t offset) const;
   bool is_encrypted() const { return key.bytes.size() != kKeyBytes; }
   const char* invalid() const;
-  DFS_FIELDS(object, size, crc32c, key)
+  static constexpr size_t kFieldsWrittenAlways = 4;
+  DFS_FIELDS(object, size, crc32c, key, framed, compressed)
 };
 
 struct PackedFile {
@@ -85,9 +97,11 @@ struct Packing {
   uint64_t resident = 0;    // small files that stay on the heads while those have room
   uint64_t resident_bytes = 0;
   uint64_t resident_bytes_max = 0;  // that room, now
+  uint64_t saved_bytes = 0;         // of `member_bytes`, by compression
   static constexpr size_t kFieldsWrittenAlways = 10;
   DFS_MESSAGE(Packing, on, many_pools, searching, waiting, waiting_bytes, members, member_bytes,
-              packs, pack_bytes, to_rewrite, resident, resident_bytes, resident_bytes_max)
+              packs, pack_bytes, to_rewrite, resident, resident_bytes, resident_bytes_max,
+              saved_bytes)
 };
 // Tells whether the cluster uses packs, and how many it has.
 struct GetPacking {

@@ -120,12 +120,13 @@ struct ReadPastSlices {
   PastPlace place;
   Caller as = {};
   FileRange range = {};
+  bool frames = false;  // as in OpenFile
   using Reply = SliceList;
   const char* invalid() const {
     if (range.length > UINT64_MAX - range.offset) return "the range has no end";
     return first_reason({place.invalid(), as.invalid()});
   }
-  DFS_MESSAGE(ReadPastSlices, place, as, range)
+  DFS_MESSAGE(ReadPastSlices, place, as, range, frames)
 };
 
 }  // namespace dfs

@@ -1,6 +1,7 @@
 #include "messages/doors/slices.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "messages/blocks.h"
 
@@ -29,6 +30,7 @@ bool lies_within(const FileRange& range, uint64_t size) {
 const char* bad_member(const SliceView& slice, const ObjectView& pack) {
   const PackMember& member = slice.member;
   if (member.key.bytes.size() != kKeyBytes) return "the key of a member is no key";
+  if (!are_frames_of(member.length, member.frames)) return "the frames do not fit their member";
   const bool fits = member.length <= kMemberBytesMax && lies_within(member.stored(), pack.size) &&
                     lies_within({slice.object_offset, slice.range.length}, member.length);
   return fits ? nullptr : "a slice ends behind its member, or a member behind its pack";
@@ -76,13 +78,34 @@ uint64_t hinted_offset(const std::vector<FileRange>& ranges, uint64_t file_size)
                                                                 : ranges[0].offset;
 }
 
+bool are_frames_of(uint64_t length, const MemberFrames& frames) {
+  for (const uint32_t stored : frames) {
+    const uint64_t content = std::min(length, kFrameBytes);
+    if (stored == 0 || stored > content) return false;
+    length -= content;
+  }
+  return frames.empty() || (length == 0 && frames.size() <= kMemberBytesMax / kFrameBytes);
+}
+
+uint64_t bytes_in_pack(uint64_t length, const MemberFrames& frames) {
+  if (frames.empty()) return length + kTagBytes;
+  return sealed_bytes(std::accumulate(frames.begin(), frames.end(), uint64_t{0}),
+                      kSealedFrameBytes);
+}
+
+uint64_t saved_by_frames(uint64_t length, const MemberFrames& frames) {
+  return frames.empty() ? 0 : length - std::accumulate(frames.begin(), frames.end(), uint64_t{0});
+}
+
 bool SliceList::has_coded_objects() const {
   return std::ranges::any_of(objects,
                              [](const ObjectView& view) { return view.layout.code.is_set(); });
 }
 
 bool SliceList::has_frames() const {
-  return std::ranges::any_of(objects, &Seal::has_frames, &ObjectView::seal);
+  return std::ranges::any_of(objects, &Seal::has_frames, &ObjectView::seal) ||
+         std::ranges::any_of(slices,
+                             [](const SliceView& each) { return !each.member.frames.empty(); });
 }
 
 const char* SliceList::invalid() const {

@@ -47,13 +47,23 @@ struct ObjectView {
   Blob grant = {};
   DFS_FIELDS(layout, size, crc32c, seal, grant)
 };
+// The stored length of each frame of a member, before its encryption (packs/pack_format.h). Empty:
+// the member is one piece with one tag.
+using MemberFrames = std::vector<uint32_t>;
+// These take the length of the content.
+bool are_frames_of(uint64_t length, const MemberFrames& frames);
+uint64_t bytes_in_pack(uint64_t length, const MemberFrames& frames);  // with the tags
+uint64_t saved_by_frames(uint64_t length, const MemberFrames& frames);
+
 // A small object in a pack (packs.h).
 struct PackMember {
   uint64_t offset = 0;  // in the pack; 0: there is no member
-  uint64_t length = 0;  // without its tag
+  uint64_t length = 0;  // of its content
   Blob key = {};
-  FileRange stored() const { return {offset, length + kTagBytes}; }
-  DFS_FIELDS(offset, length, key)
+  MemberFrames frames = {};
+  FileRange stored() const { return {offset, bytes_in_pack(length, frames)}; }
+  static constexpr size_t kFieldsWrittenAlways = 3;
+  DFS_FIELDS(offset, length, key, frames)
 };
 struct SliceView {
   FileRange range;

@@ -6,6 +6,12 @@
 // the table and each member, with a nonce of zeros; the tag follows, and counts in the length of
 // the table. Each has a key of its own: HMAC-SHA256 with the key of the pack, of "zdfs pack member"
 // and its offset as 8 bytes, big-endian. So the key of one member opens nothing else.
+//
+// A member may have the frames of a compressed object (frames/frames.h). Its entry and the heads
+// then have their lengths, so no index follows. Its key encrypts them like the first part of a
+// framed object with the number 0 (crypto/cipher.h). A pack with such a member begins with "ZPK2".
+// Before its encryption, the table is then the length of the map in 4 bytes, and the map as one
+// frame.
 #pragma once
 
 #include <string>
@@ -21,13 +27,20 @@ namespace dfs {
 
 // A member before it is sealed, or after it was opened.
 struct PackItem {
-  PackEntry entry;  // seal_pack() sets `length` and `crc32c`
+  PackEntry entry;  // seal_pack() sets `length`, `crc32c` and `frames`
   std::string bytes;
+};
+
+enum class PackFormat : uint8_t {
+  plain,
+  framed,      // a member above 64 KiB gets frames
+  compressed,  // so does each member that shrinks
 };
 
 struct SealedPack {
   std::string bytes;
   std::vector<uint64_t> offsets;  // of the members
+  std::vector<FramedMember> framed = {};
 };
 
 struct PlacedEntry {
@@ -38,11 +51,19 @@ struct PlacedEntry {
 inline constexpr size_t kPackHeaderBytes = 8;
 
 // `key` has kKeyBytes, and must never seal another pack.
-SealedPack seal_pack(std::string_view key, const std::vector<PackItem>& items);
+SealedPack seal_pack(std::string_view key, const std::vector<PackItem>& items,
+                     PackFormat format = PackFormat::plain);
 
-PackMember member_at(std::string_view pack_key, uint64_t offset, uint64_t length);
+PackMember member_at(std::string_view pack_key, uint64_t offset, uint64_t length,
+                     MemberFrames frames = {});
 // `stored` has the range PackMember::stored() of the pack. `corrupt` if the tag is wrong.
 Result<std::string> open_member(const PackMember& member, std::string_view stored);
+// The range of the pack that `wanted` needs. That is a range of the content, and is not empty. The
+// frames must pass are_frames_of().
+FileRange stored_range(const PackMember& member, FileRange wanted);
+// `stored` has that range.
+Result<std::string> open_member(const PackMember& member, FileRange wanted,
+                                std::string_view stored);
 
 // PackEntry::proof. Clients write tables too, but only the heads have the secret, and no user can
 // open a table of theirs.

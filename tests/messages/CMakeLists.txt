@@ -3,6 +3,7 @@ dfs_test_suite(messages
   codec_test.cc
   dispatch_test.cc
   frames_test.cc
+  framed_packs_test.cc
   golden_test.cc
   head_limits_test.cc
   hostile_test.cc

@@ -32,6 +32,7 @@ class SimDisk::SimFile : public File {
   Result<size_t> read_at(uint64_t offset, void* out, size_t size) override {
     check_alignment(offset, out, size);
     DFS_CHECK(enter(Operation::read));
+    disk_.pages_read += (offset % kDiskAlignment + size + kDiskAlignment - 1) / kDiskAlignment;
     if (!contents_->readable(offset, size)) {
       return {Code::io_error,
               "input/output error at byte " + std::to_string(offset) + " of " + path_};

@@ -48,6 +48,7 @@ class SimDisk : public Disk {
   // Asked before each operation; an error is the operation's outcome, and it has no effect.
   std::function<Result<void>(Operation, const std::string& path)> fault;
   bool caches_all = false;  // File::read_cached() finds all that is readable
+  uint64_t pages_read = 0;  // of 4 KiB; a read counts each page that it touches
   // After so many more changes every operation fails without effect, until restart() or crash().
   void halt_after(uint64_t changes) { changes_left_ = changes; }
   bool halted() const { return changes_left_ && *changes_left_ == 0; }

@@ -41,11 +41,14 @@ bool ClientPacks::has_read_neighbours(const Read& read) {
 }
 
 MemberRead ClientPacks::read(const std::shared_ptr<RemoteObject>& pack, const PackMember& member,
-                             bool comes_again) {
+                             FileRange wanted, bool in_order) {
   last_read_ = bus_.now();
   if (idle_timer_ == 0) free_memory_later();
   const bool has_neighbours = has_read_neighbours({pack->id(), member.offset});
-  return {bus_, parts_, pack, member, has_neighbours || comes_again};
+  const bool is_piece = member.length > kSmallWriteBytesMax && wanted.length < member.length;
+  // Without frames, each piece needs the whole member.
+  const bool whole_parts = is_piece ? in_order || member.frames.empty() : has_neighbours;
+  return {bus_, parts_, pack, member, wanted, whole_parts};
 }
 
 void ClientPacks::free_memory_later() {

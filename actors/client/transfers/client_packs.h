@@ -27,10 +27,10 @@ class ClientPacks {
   // The same by the last answer, if that still counts.
   Task<Result<bool>> are_on();
 
-  // A reader of several neighbours gets whole parts of the pack. So does one that `comes_again`
-  // for more of this member.
+  // A reader of several neighbours gets whole parts of the pack. So does one that will
+  // probably come again for more of this member.
   MemberRead read(const std::shared_ptr<RemoteObject>& pack, const PackMember& member,
-                  bool comes_again);
+                  FileRange wanted, bool in_order);
 
  private:
   struct Read {

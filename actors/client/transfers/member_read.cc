@@ -5,9 +5,9 @@
 namespace dfs {
 
 MemberRead::MemberRead(Bus& bus, PartCache& parts, const std::shared_ptr<RemoteObject>& pack,
-                       PackMember member, bool whole_parts)
-    : bus_(bus), parts_(parts), member_(std::move(member)) {
-  const FileRange all = member_.stored();
+                       PackMember member, FileRange wanted, bool whole_parts)
+    : bus_(bus), parts_(parts), member_(std::move(member)), wanted_(wanted) {
+  const FileRange all = stored_range(member_, wanted_);
   for (uint64_t at = all.offset; at < all.end(); at = pieces_.back().first.end()) {
     const FileRange range{at, std::min(all.end(), pack->part_at(at).end()) - at};
     pieces_.emplace_back(range, parts.fetch(pack, range, whole_parts));
@@ -28,7 +28,7 @@ Task<Result<Payload>> MemberRead::content() {
     const FileRange& range = piece.first;
     stored += (*fetch.outcome)->view().substr(range.offset - fetch.range.offset, range.length);
   }
-  Result<std::string> content = open_member(member_, stored);
+  Result<std::string> content = open_member(member_, wanted_, stored);
   if (content) co_return Payload::of(std::move(*content));
   for (const auto& piece : pieces_) parts_.drop(piece.second);
   co_return content.error();

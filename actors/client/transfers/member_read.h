@@ -1,4 +1,4 @@
-// Reads one member of a pack (messages/packs/pack_format.h).
+// Reads a range of one member of a pack (messages/packs/pack_format.h).
 #pragma once
 
 #include <vector>
@@ -11,7 +11,7 @@ class MemberRead {
  public:
   // Starts to fetch. With `whole_parts`, the cache keeps the bytes of the neighbours too.
   MemberRead(Bus& bus, PartCache& parts, const std::shared_ptr<RemoteObject>& pack,
-             PackMember member, bool whole_parts);
+             PackMember member, FileRange wanted, bool whole_parts);
 
   Task<Result<Payload>> content();
 
@@ -19,6 +19,7 @@ class MemberRead {
   Bus& bus_;
   PartCache& parts_;
   PackMember member_;
+  FileRange wanted_;
   std::vector<std::pair<FileRange, std::shared_ptr<PartCache::Fetch>>> pieces_;
 };
 

@@ -110,14 +110,14 @@ Task<Result<std::vector<SliceRun>>> SliceReader::runs(FileRange range) {
 }
 
 // A reader that asks for certain copies, or pins what it reads, must fetch for itself.
-MemberRead SliceReader::read_member(const SliceRun& run) {
+MemberRead SliceReader::read_member(const SliceRun& run, bool in_order) {
+  const FileRange wanted{run.object_offset, run.length};
   const bool is_special =
       options_.from != 0 || options_.copy != 0 || options_.cache == CacheUse::pin;
   if (is_special || bench_.packs == nullptr) {
-    return {bench_.bus, memory_.parts, run.object, *run.member, false};
+    return {bench_.bus, memory_.parts, run.object, *run.member, wanted, false};
   }
-  const bool is_large = run.member->length > kSmallWriteBytesMax;
-  return bench_.packs->read(run.object, *run.member, is_large && run.length < run.member->length);
+  return bench_.packs->read(run.object, *run.member, wanted, in_order);
 }
 
 Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs, bool in_order) {
@@ -130,7 +130,6 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
   std::vector<Awaited> awaited;
   struct AwaitedMember {
     size_t piece;
-    FileRange range;
     MemberRead read;
   };
   std::vector<AwaitedMember> members;
@@ -142,7 +141,7 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
   std::vector<AwaitedFrames> compressed;
   for (SliceRun& run : runs) {
     if (run.member != nullptr) {
-      members.push_back({pieces.size(), {run.object_offset, run.length}, read_member(run)});
+      members.push_back({pieces.size(), read_member(run, in_order)});
       pieces.emplace_back();
       continue;
     }
@@ -177,8 +176,7 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
     DFS_AWAIT_VALUE(pieces[each.piece], each.reader.read(each.range));
   }
   for (AwaitedMember& each : members) {
-    DFS_AWAIT_VALUE(const Payload content, each.read.content());
-    pieces[each.piece] = content.slice(each.range.offset, each.range.length);
+    DFS_AWAIT_VALUE(pieces[each.piece], each.read.content());
   }
   co_return pieces;
 }

@@ -64,7 +64,7 @@ class SliceReader {
 
  private:
   Task<Result<std::vector<Payload>>> fetch(std::vector<SliceRun> runs, bool in_order);
-  MemberRead read_member(const SliceRun& run);
+  MemberRead read_member(const SliceRun& run, bool in_order);
   void forget();
 
   const Workbench bench_;

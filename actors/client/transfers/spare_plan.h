@@ -19,7 +19,7 @@ class SparePlan {
       : calls_(calls), bus_(bus), random_(random) {}
 
   // The plan that `wanted` would be answered, when it is here. It was asked for with another key,
-  // which `wanted` gets. A pack is sealed before it is planned, so it must have that key already.
+  // which `wanted` gets. A pack keeps its key, so it must have that one already.
   std::optional<PlanFileReply> take(PlanFile& wanted);
   // The key of the spare plan, or a new one. Two calls never return the same key.
   std::string key_for_pack();

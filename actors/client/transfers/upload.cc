@@ -90,7 +90,8 @@ void Upload::make_move(MovePlanning move, FileName name, Commit commit) {
   commit_ = std::move(commit);
 }
 
-void Upload::make_pack(PackPlanning pack, Commit commit) {
+void Upload::make_pack(PackPlanning pack, PackSealer sealer, Commit commit) {
+  pack_sealer_ = std::move(sealer);
   placement_.plan_pack(std::move(pack));
   commit_ = std::move(commit);
 }
@@ -164,7 +165,12 @@ Task<Result<TransferReport>> Upload::put_inline(std::string content) {
 
 Task<Result<TransferReport>> Upload::put_seekable(uint64_t size) {
   DFS_AWAIT_OK(begin(size));
-  if (placement_.plan().compress) co_return DFS_AWAIT(put_in_order());
+  if (pack_sealer_) {
+    DFS_AWAIT_VALUE(is_framed_pack_, pack_sealer_(placement_.plan()));
+    size = content_size_ = source_->size();
+  } else if (compresses()) {
+    co_return DFS_AWAIT(put_in_order());
+  }
   size_ = seal().encrypted_size(size);
   transfer_.total_bytes = size_;
   const uint64_t blocks = (size_ + placement_.block_bytes() - 1) / placement_.block_bytes();
@@ -193,6 +199,9 @@ void Upload::begin_sealing() {
     const std::string key = random(kKeyBytes);  // the heads have seen the key of the plan
     const Blob wrapped{wrap(*customer_key_, object_key_purpose(object), key, random)};
     sealed_.emplace(key, wrapped, object, placement_.block_bytes(), placement_.plan().frames);
+  } else if (format_ && !format_->key.empty()) {
+    sealed_.emplace(format_->key, format_->wrapped_key, object, placement_.block_bytes(),
+                    format_->framed);
   } else if (!planned.empty()) {
     sealed_.emplace(placement_.key().bytes, placement_.wrapped_key(), object,
                     placement_.block_bytes(), placement_.plan().frames);
@@ -311,6 +320,10 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
 
 // The size of a stream is not known yet, unless its end is in the first block.
 FileName Upload::name_for(const Block& first) {
+  if (format_) {
+    moved_name_->hint.size = size_;
+    moved_name_->hint.seal = seal();
+  }
   if (moved_name_) return *moved_name_;
   const bool whole = first.length < placement_.block_bytes();
   FileHint hint;
@@ -326,6 +339,7 @@ FileName Upload::name_for(const Block& first) {
   if (placement_.is_pack()) {
     hint.file_offset = FileHint::kPack;
     hint.sealed_path = pack_key();
+    hint.framed_pack = is_framed_pack_;
     return {{}, std::move(hint)};
   }
   hint.seal = seal();

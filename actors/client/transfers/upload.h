@@ -5,6 +5,7 @@
 #include <memory>
 #include <set>
 
+#include "actors/client/object_copy.h"
 #include "actors/client/transfers/block_queue.h"
 #include "actors/client/transfers/block_writer.h"
 #include "actors/client/transfers/compressor.h"
@@ -42,8 +43,12 @@ class Upload {
   void make_key(std::string hinted_path, Commit commit, std::string pool = {});
   // The source has the stored bytes of an object, whose first block tells `name` (object_copy.h).
   void make_move(MovePlanning move, FileName name, Commit commit);
+  // For a move whose source has the content, and not the stored bytes.
+  void use_format(const NewFormat& format) { make_replacement(format_.emplace(format).frees); }
   // The source is a sealed pack, and `commit` names its members (pack_writer.h).
-  void make_pack(PackPlanning pack, Commit commit);
+  // `sealer` gives the source its bytes when the plan is there, and says whether they have frames.
+  using PackSealer = std::function<Task<Result<bool>>(const PlanFileReply&)>;
+  void make_pack(PackPlanning pack, PackSealer sealer, Commit commit);
   // The bytes exist already, and the commit ends their old copies. `frees` is as in PlanFile.
   void make_replacement(bool frees) { placement_.plan_replacement(frees); }
   ObjectId object() const { return placement_.object(); }  // 0: there is no plan
@@ -86,6 +91,7 @@ class Upload {
   Task<Result<TransferReport>> finish();
   bool must_be_object() const { return customer_key_ || placement_.encrypts(); }
   void begin_sealing();
+  bool compresses() const { return format_ ? format_->compress : placement_.plan().compress; }
   Task<Result<size_t>> inline_bytes_max(uint64_t size);
 
   Task<Result<void>> begin(uint64_t size);
@@ -133,7 +139,10 @@ class Upload {
   int64_t written_ms_ = 0;  // each attempt gives the first block the same header
   std::optional<Piece> piece_;
   std::optional<FileName> moved_name_;
+  std::optional<NewFormat> format_;
   Commit commit_;  // empty: the upload sends CommitFile
+  PackSealer pack_sealer_;
+  bool is_framed_pack_ = false;
   Placement placement_;
   BlockWriter writer_;
   Notes notes_;

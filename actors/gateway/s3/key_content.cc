@@ -100,7 +100,7 @@ Task<Result<uint64_t>> KeyContent::cut(ByteRange rest, uint64_t most) {
   DFS_AWAIT_VALUE(const std::vector<SliceRun> runs, reader_.runs(near));
   const SliceRun& run = runs.front();
   uint64_t length = kPartBytes;
-  if (run.object != nullptr && run.member == nullptr) {
+  if (run.object != nullptr && run.member == nullptr && !run.object->compression().is_set()) {
     const uint64_t in_part = run.object->part_at(run.object_offset).end() - run.object_offset;
     if (in_part <= run.length) length = in_part;
   }

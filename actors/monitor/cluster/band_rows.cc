@@ -101,9 +101,16 @@ Result<void> check_nodes_for(Rows& rows, ErasureCode code) {
 }
 
 Result<void> check_level_of_node(Rows& rows, uint32_t feature_level) {
-  if (feature_level >= kPoolGapsLevel) return {};
+  if (feature_level >= kFramesLevel) return {};
   DFS_VALUE(const ClusterView cluster, ClusterView::load(rows));
   for (const PoolView& pool : cluster.map().pools) {
+    DFS_VALUE(const PoolRow row, rows.require<PoolRow>(keys::pool(pool.name)));
+    if (cluster.serves_frames() && (row.frames || row.had_frames)) {
+      return Error{Code::unsupported,
+                   "this node is too old for a cluster with compression or frames; upgrade it",
+                   {{"pool", pool.name}}};
+    }
+    if (feature_level >= kPoolGapsLevel) continue;
     if (pool.id >= cluster.map().pools.size()) {
       return Error{Code::unsupported,
                    "this node is too old for the pools that were made since a restore; upgrade it",

@@ -20,7 +20,7 @@ Result<bool> can_be_restored(Rows& rows, GroupId id, const GroupRow& group);
 
 // Refuses a new pool whose code needs more hosts, or newer nodes, than the cluster has.
 Result<void> check_nodes_for(Rows& rows, ErasureCode code);
-// Refuses a node that cannot keep shards, if a pool has a code.
+// Refuses a node that is too old for the shards or the frames that a pool may have.
 Result<void> check_level_of_node(Rows& rows, uint32_t feature_level);
 
 }  // namespace dfs

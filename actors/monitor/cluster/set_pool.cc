@@ -170,6 +170,7 @@ Result<void> take_format(const SetPool& request, PoolRow& pool) {
   if (request.compress != PoolSwitch::as_it_is) pool.compress = request.compress == PoolSwitch::on;
   if (pool.compress && request.frames == PoolSwitch::off)
     return refused(request, Code::invalid, "compresses, so it needs frames");
+  if (pool.frames && request.frames == PoolSwitch::off) pool.had_frames = true;
   if (pool.compress || (request.create && request.encrypted)) pool.frames = true;
   if (request.frames != PoolSwitch::as_it_is) pool.frames = request.frames == PoolSwitch::on;
   return {};

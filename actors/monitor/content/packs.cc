@@ -88,7 +88,8 @@ Result<bool> move_into(VersionedRows& rows, NewPack& pack, const PackMove& move,
   if (row->placed && row->pack == 0 && row->pool != pack.pool()) return false;
   if (changes_pool) {
     DFS_VALUE(const PackRow former, rows.require<PackRow>(keys::pack(move.from)));
-    mark_moved(rows, *row, former.pool);
+    const bool changes_only_format = former.pool == pack.pool() && rows.level() >= kFencingLevel;
+    if (!changes_only_format) mark_moved(rows, *row, former.pool);
     DFS_CHECK(remember_pack(rows, *row));
   }
   DFS_CHECK(release_bytes(rows, move.object, *row, false));
@@ -172,13 +173,16 @@ Result<void> release_bytes(VersionedRows& rows, ObjectId id, const ObjectRow& ro
   if (for_good) {
     for (const ObjectId former : row.former_packs) DFS_CHECK(mark_former_pack(rows, former));
   }
+  const uint64_t saved = saved_by_frames(row.size, row.frames);
   DFS_CHECK(change_counts(rows, [&](Packing& counts) {
     --counts.members;
+    counts.saved_bytes -= saved;
     counts.member_bytes -= row.size;
   }));
   DFS_VALUE(PackRow pack, rows.require<PackRow>(keys::pack(row.pack)));
   --pack.members;
-  pack.live_bytes -= row.size + kTagBytes;
+  pack.live_bytes -= bytes_in_pack(row.size, row.frames);
+  pack.saved_bytes -= saved;
   return judge_pack(rows, row.pack, std::move(pack), for_good);
 }
 
@@ -229,7 +233,9 @@ Result<void> NewPack::accept_found() {
 
 Result<void> NewPack::add_row() {
   DFS_VALUE(pool_, meant_pool(rows_, stored_.object.layout.group_of(0)));
-  rows_.insert(keys::pack(id()), PackRow{stored_.key, pool_, 1});
+  PackRow pack{stored_.key, pool_, 1};
+  pack.compressed = stored_.compressed && rows_.level() >= kFencingLevel;
+  rows_.insert(keys::pack(id()), std::move(pack));
   return change_counts(rows_, [&](Packing& counts) {
     ++counts.packs;
     counts.pack_bytes += stored_.size;
@@ -237,14 +243,18 @@ Result<void> NewPack::add_row() {
 }
 
 Result<void> NewPack::take(ObjectId member, ObjectRow row, const FileRange& place) {
-  if (place.offset < end_ || place.offset > stored_.size ||
-      place.length + kTagBytes > stored_.size - place.offset ||
+  if (rows_.level() >= kFencingLevel) row.frames = stored_.frames_at(place.offset);
+  if (!are_frames_of(place.length, row.frames))
+    return Error{Code::invalid, "the frames of a member of a pack do not fit its length"};
+  const uint64_t bytes = bytes_in_pack(place.length, row.frames);
+  const uint64_t saved = saved_by_frames(place.length, row.frames);
+  if (place.offset < end_ || place.offset > stored_.size || bytes > stored_.size - place.offset ||
       members_.objects.size() == kPackMembersMax) {
     return Error{Code::invalid, "the members of a pack overlap, end behind it, or are too many"};
   }
   if (members_.objects.empty()) first_offset_ = place.offset;
   members_.objects.push_back(member);
-  end_ = place.end() + kTagBytes;
+  end_ = place.offset + bytes;
   row.size = place.length;
   row.pool = 0;
   row.resident = false;
@@ -253,11 +263,13 @@ Result<void> NewPack::take(ObjectId member, ObjectRow row, const FileRange& plac
   rows_.put(keys::object(member), std::move(row));
   DFS_VALUE(PackRow pack, rows_.require<PackRow>(keys::pack(id())));
   ++pack.members;
-  pack.live_bytes += place.length + kTagBytes;
+  pack.live_bytes += bytes;
+  pack.saved_bytes += saved;
   rows_.put(keys::pack(id()), std::move(pack));
   return change_counts(rows_, [&](Packing& counts) {
     ++counts.members;
     counts.member_bytes += place.length;
+    counts.saved_bytes += saved;
   });
 }
 

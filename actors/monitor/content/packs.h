@@ -48,6 +48,7 @@ class NewPack {
   bool is_encrypted() const { return stored_.is_encrypted(); }
   PoolId pool() const { return pool_; }
   // Writes the row of a small object whose bytes are at this place. The places must rise.
+  // Their lengths are those of the content.
   Result<void> take(ObjectId id, ObjectRow row, const FileRange& place);
   // A pack without members dies here. `for_good` as in release_bytes().
   Result<void> finish(bool for_good = false);

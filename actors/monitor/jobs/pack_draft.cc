@@ -32,7 +32,8 @@ Result<OldPack> old_pack(Rows& rows, ObjectId id) {
   DFS_VALUE(const auto all, rows.require<PackMembersRow>(keys::pack_members(id)));
   for (const ObjectId member : all.objects) {
     DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(member)));
-    if (row && row->pack == id) pack.members.push_back({member, {row->pack_offset, row->size}});
+    if (row && row->pack == id)
+      pack.members.push_back({member, {row->pack_offset, row->size}, row->frames});
   }
   return pack;
 }
@@ -104,11 +105,11 @@ Result<Rewrites> packs_to_rewrite(Rows& rows, ObjectId& next, const RewriteChoic
     const auto fits = [&](uint64_t live_bytes, uint64_t count) {
       return live_bytes + count * kPackEntryBytes <= choice.room;
     };
-    if (!fits(row.live_bytes, row.members)) {
+    if (!fits(row.expanded_bytes(), row.members)) {
       found.too_large = true;
       continue;
     }
-    bytes += row.live_bytes;
+    bytes += row.expanded_bytes();
     members += row.members;
     const bool joins = fits(bytes, members) && bytes <= kPackBytes && members <= kPackMembersMax &&
                        found.packs.size() < kOldPacksMax;
@@ -148,7 +149,7 @@ Result<std::vector<OldPack>> packs_to_merge(Rows& rows, const RewriteChoice& cho
   uint64_t members = 0;
   for (const ObjectId id : due) {
     DFS_VALUE(const PackRow row, rows.require<PackRow>(keys::pack(id)));
-    bytes += row.live_bytes;
+    bytes += row.expanded_bytes();
     members += row.members;
     if (bytes > kPackBytes || members > kPackMembersMax) break;
     if (bytes + members * kPackEntryBytes > choice.room) break;
@@ -164,7 +165,7 @@ Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<Obje
     DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(member)));
     if (!row || row->pack == 0) continue;
     if (packs.empty() || packs.back().id != row->pack) packs.push_back({row->pack});
-    packs.back().members.push_back({member, {row->pack_offset, row->size}});
+    packs.back().members.push_back({member, {row->pack_offset, row->size}, row->frames});
   }
   return packs;
 }
@@ -177,9 +178,9 @@ bool add_members(PackDraft& draft, const OldPack& old, std::string_view key,
     for (PlacedEntry& placed : *table) entries[placed.offset] = std::move(placed.entry);
   }
   bool opens_all = true;
-  for (const auto& [object, place] : old.members) {
+  for (const auto& [object, place, frames] : old.members) {
     if (draft.is_full()) break;  // the old pack stays marked
-    const PackMember member = member_at(key, place.offset, place.length);
+    const PackMember member = member_at(key, place.offset, place.length, frames);
     Result<std::string> content =
         open_member(member, bytes.substr(place.offset, member.stored().length));
     if (content)

@@ -40,7 +40,8 @@ Result<void> add_residents(Rows& rows, PackDraft& draft, ObjectId& next, const Q
 struct OldPack {
   struct Member {
     ObjectId object = 0;
-    FileRange place;  // without its tag
+    FileRange place;  // with the length of its content
+    MemberFrames frames = {};
   };
   ObjectId id = 0;
   std::vector<Member> members = {};  // that live

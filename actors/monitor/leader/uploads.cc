@@ -132,7 +132,7 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   if (pool->code.is_set() && !is_whole) block_bytes = coded_block_bytes(pool->code, block_bytes);
   if (request.block_bytes != 0) block_bytes = request.block_bytes;
   reply.frames = pool->frames && request.frames && head_.cluster.serves_frames();
-  reply.compress = reply.frames && pool->compress && !request.pack && !request.moves;
+  reply.compress = reply.frames && pool->compress && !request.moves;
   // A later plan of an upload must keep its blocks.
   if (reply.compress && request.object == 0)
     block_bytes = std::min(block_bytes, kCompressedBlockBytesMax);

@@ -40,8 +40,11 @@ class SlicePage {
       DFS_VALUE(auto row, rows_.get<SmallBytesRow>(keys::small_bytes(slice.object)));
       return row ? add_bytes(slice, std::move(*row)) : add_member(slice);
     }
-    list_.slices.push_back({{slice.file_offset, slice.length}, slice.object, slice.object_offset});
-    return objects_.insert(slice.object).second ? add_object(slice.object) : Result<void>();
+    if (objects_.insert(slice.object).second) DFS_CHECK(add_object(slice.object));
+    const auto successor = successors_.find(slice.object);
+    const ObjectId stored = successor == successors_.end() ? slice.object : successor->second;
+    list_.slices.push_back({{slice.file_offset, slice.length}, stored, slice.object_offset});
+    return {};
   }
 
   Result<void> add_bytes(const Slice& slice, SmallBytesRow row) {
@@ -71,16 +74,18 @@ class SlicePage {
       DFS_VALUE(pack_keys_[row.pack], key_of_pack(rows_, row.pack, unwrap_));
       DFS_CHECK(add_object(row.pack));
     }
-    list_.slices.push_back({{slice.file_offset, slice.length},
-                            row.pack,
-                            slice.object_offset,
-                            {},
-                            member_at(pack_keys_[row.pack], row.pack_offset, row.size)});
+    list_.slices.push_back(
+        {{slice.file_offset, slice.length},
+         row.pack,
+         slice.object_offset,
+         {},
+         member_at(pack_keys_[row.pack], row.pack_offset, row.size, row.frames)});
     return {};
   }
 
   Result<void> add_object(ObjectId id) {
     DFS_VALUE(ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
+    if (is_forwarder(id, row)) return add_object(successors_[id] = row.slices.front().object);
     absent_.note(id, row);
     if (has_customer_key(row.seal)) {
       row.seal.key.bytes.assign(kKeyBytes, '\0');
@@ -105,6 +110,7 @@ class SlicePage {
   const Unwrap& unwrap_;
   SliceList& list_;
   std::set<ObjectId> objects_;
+  std::map<ObjectId, ObjectId> successors_;  // of the forwarders among them
   std::set<GroupId> groups_;
   std::map<ObjectId, std::string> pack_keys_;
   AbsentObjects absent_;

@@ -16,6 +16,7 @@ Result<void> MemberFetch::add(const PointObject& member, RetrievedObject wanted)
   pack.key = std::move(key);
   wanted.pack_offset = member.row.pack_offset;
   wanted.entry.length = member.row.size;
+  wanted.entry.frames = member.row.frames;
   pack.members.push_back(std::move(wanted));
   return {};
 }
@@ -38,7 +39,8 @@ Task<Result<void>> MemberFetch::unpack(ObjectId id, FormerPack pack) {
     std::vector<Result<std::string>> all;
     all.reserve(pack.members.size());
     for (const RetrievedObject& each : pack.members) {
-      const PackMember member = member_at(pack.key, each.pack_offset, each.entry.length);
+      const PackMember member =
+          member_at(pack.key, each.pack_offset, each.entry.length, each.entry.frames);
       all.push_back(bytes
                         ? open_member(member, bytes->substr(member.offset, member.stored().length))
                         : bytes);
@@ -57,6 +59,7 @@ Task<Result<void>> MemberFetch::unpack(ObjectId id, FormerPack pack) {
     path_bytes_ += member.entry.path.size();
     items_.push_back({member.entry, std::move(*opened[i])});
     member.entry.path.clear();
+    member.entry.frames.clear();
     members_.push_back(std::move(member));
   }
   co_return Result<void>();

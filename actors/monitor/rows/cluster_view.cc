@@ -60,8 +60,10 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   DFS_CHECK(load_pools(rows, map));
   std::set<NodeId> invited_heads;
   bool has_old_nodes = false;
+  bool nodes_know_frames = true;
   DFS_CHECK(each_row<NodeRow>(rows, keys::kNode, [&](NodeId node, const NodeRow& row) {
     has_old_nodes |= row.state == NodeState::up && row.feature_level < kWholeBlocksLevel;
+    nodes_know_frames &= row.feature_level >= kFramesLevel;
     if (row.welcome == Welcome::head) invited_heads.insert(node);
     map.nodes.push_back({node, row.uuid, row.endpoint, row.host, row.rack, row.state,
                          row.total_bytes, row.standing, row.key, row.classes});
@@ -75,6 +77,7 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   if (*heads) map.heads = std::move((*heads)->heads);
   ClusterView view(std::move(map));
   view.has_old_nodes_ = has_old_nodes;
+  view.nodes_know_frames_ = nodes_know_frames;
   if (*heads) view.voters_ = (*heads)->voters;
   if (*heads) view.level_ = (*heads)->level;
   auto rebuild = rows.get<RebuildRow>(keys::rebuild());

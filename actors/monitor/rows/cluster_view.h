@@ -50,7 +50,8 @@ class ClusterView {
   bool is_up(NodeId id) const;
   // Whether all heads, and all nodes that are up, serve coded blocks to a client without codes.
   bool serves_whole_blocks() const { return level_ >= kServersLevel && !has_old_nodes_; }
-  bool serves_frames() const { return level_ >= kFencingLevel; }
+  // Whether all heads and nodes know frames. A node that is down counts, because it may return.
+  bool serves_frames() const { return level_ >= kFencingLevel && nodes_know_frames_; }
   // All a client needs to reach a group, or the band that begins there; nodes in `shun` are not
   // flagged up.
   GroupRoute route(GroupId id, const std::vector<NodeId>& shun = {}) const;
@@ -71,6 +72,7 @@ class ClusterView {
   uint32_t voters_ = 1;
   uint32_t level_ = 0;
   bool has_old_nodes_ = false;
+  bool nodes_know_frames_ = true;
   Recovery recovery_ = Recovery::none;
   uint64_t incarnation_ = 0;
   bool new_users_ = false;

@@ -62,17 +62,30 @@ struct PackRow {
   static constexpr bool kVersioned = false;
   Blob key;  // as StoredPack has it
   PoolId pool = 0;
-  uint64_t members = 0;     // that live
-  uint64_t live_bytes = 0;  // of those, with their tags
-  uint64_t room = 0;        // the bytes behind its table
-  bool marked = false;      // it has a RewriteRow
-  bool stays = false;       // the packer never rewrites it
+  uint64_t members = 0;      // that live
+  uint64_t live_bytes = 0;   // of those, with their tags
+  uint64_t room = 0;         // the bytes behind its table
+  bool marked = false;       // it has a RewriteRow
+  bool stays = false;        // the packer never rewrites it
+  bool compressed = false;   // as in StoredPack
+  uint64_t saved_bytes = 0;  // of the live members, by compression
+  uint64_t expanded_bytes() const { return live_bytes + saved_bytes; }
   bool is_encrypted() const { return key.bytes.size() != kKeyBytes; }
   KeyId pool_key() const { return is_encrypted() ? wrapped_with(key.bytes) : 0; }
   // Several such packs fit into one.
-  bool is_tiny() const { return room < kPackBytes / 8 && members <= kPackMembersMax / 4; }
-  DFS_FIELDS(key, pool, members, live_bytes, room, marked, stays)
+  bool is_tiny() const {
+    return room < kPackBytes / 8 && members <= kPackMembersMax / 4 &&
+           expanded_bytes() <= kPackBytes / 2;
+  }
+  DFS_FIELDS(key, pool, members, live_bytes, room, marked, stays, compressed, saved_bytes)
 };
+
+// Whether a new pack of this pool would store the member as it is.
+inline bool has_format_of(const PoolView& pool, const PackRow& pack, const ObjectRow& member) {
+  if (saved_by_frames(member.size, member.frames) > 0) return pool.compress;
+  if (pool.compress) return pack.compressed;
+  return member.frames.empty() != (pool.frames && member.size > kFrameBytes);
+}
 
 // All members that a pack ever had. It is apart from the PackRow, whose counts change often.
 struct PackMembersRow {

@@ -143,7 +143,7 @@ struct ObjectRow {
   Seal seal;  // of an encrypted one: size and crc32c are of what is stored
   // Whose content it became by copying, besides: so many times versions of a file began to name it.
   uint64_t copies = 0;
-  std::vector<Slice> slices;  // of an index
+  std::vector<Slice> slices;  // of an index, or of a forwarder (content/forwarders.h)
   // A small object has a `size` once it waits for a pack or is in one (content/packs.h).
   PoolId pool = 0;  // while it waits
   ObjectId pack = 0;
@@ -159,11 +159,16 @@ struct ObjectRow {
   uint64_t used_bytes = 0;  // of a small object in use that has no `size`
   bool passes_on = false;   // of an index: it is one use of each object that it names
   Absence absence = Absence::none;
-  bool given_up = false;  // an administrator has accepted its loss (../census.md)
+  bool given_up = false;              // an administrator has accepted its loss (../census.md)
+  ObjectId stands_for = 0;            // the forwarder that names it
+  bool incompressible = false;        // a move has tried it
+  std::vector<uint32_t> frames = {};  // of a member, as in PackMember
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
              copies, slices, pool, pack, pack_offset, code, placed, visited, left, former_packs,
-             resident, uses, used_bytes, passes_on, absence, given_up)
+             resident, uses, used_bytes, passes_on, absence, given_up, stands_for, incompressible,
+             frames)
 
+  bool has_own_bytes() const { return state == ObjectState::live && slices.empty(); }
   Layout layout(ObjectId id) const { return {id, block_bytes, groups, overrides, code}; }
 };
 
@@ -221,8 +226,10 @@ struct PoolRow {
   bool retired = false;         // it counts only while none of its groups is used
   bool frames = false;          // these two as in PoolView
   bool compress = false;
+  bool had_frames = false;  // `frames` is off again, but content may still have them
   Redundancy redundancy() const { return {replicas, code}; }
-  DFS_FIELDS(replicas, min_copies, groups, id, key, code, disk_class, retired, frames, compress)
+  DFS_FIELDS(replicas, min_copies, groups, id, key, code, disk_class, retired, frames, compress,
+             had_frames)
 };
 
 // A key that a pool has or had. Its id is in the key of the row.

@@ -9,6 +9,7 @@ constexpr const char* kScrubKey = "s";
 constexpr size_t kBlockKeyBytes = 1 + 8 + 4 + 4;
 constexpr size_t kBlockRowBytes = 4 + 8 + 4 + 8 + 4 + 8 + 8 + 1;
 constexpr uint8_t kBadFlag = 1;
+constexpr uint8_t kPageSumsFlag = 2;
 
 std::string block_key(const BlockKey& key) {
   std::string out = "k";
@@ -47,6 +48,7 @@ std::optional<BlockRow> parse_row(std::string_view value) {
   row.epoch = read_u64(value, 28);
   row.created_ms = static_cast<int64_t>(read_u64(value, 36));
   row.bad = (static_cast<uint8_t>(value[44]) & kBadFlag) != 0;
+  row.has_page_sums = (static_cast<uint8_t>(value[44]) & kPageSumsFlag) != 0;
   if (row.length > kBlockBytesMax || row.header % kAlignment != 0) return std::nullopt;
   return row;
 }
@@ -66,7 +68,8 @@ void put_block(Batch& batch, const BlockKey& key, const BlockRow& row) {
   append_u32(value, row.crc32c);
   append_u64(value, row.epoch);
   append_u64(value, static_cast<uint64_t>(row.created_ms));
-  value.push_back(static_cast<char>(row.bad ? kBadFlag : 0));
+  value.push_back(
+      static_cast<char>((row.bad ? kBadFlag : 0) | (row.has_page_sums ? kPageSumsFlag : 0)));
   batch.put(block_key(key), std::move(value));
 }
 

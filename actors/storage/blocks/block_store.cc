@@ -435,7 +435,8 @@ Result<void> BlockStore::index_block(Write& write, Commit& commit) {
                      .length = write.length,
                      .crc32c = write.crc32c,
                      .epoch = write.spec.epoch,
-                     .created_ms = write.extent->created_ms};
+                     .created_ms = write.extent->created_ms,
+                     .has_page_sums = page_sum_bytes(write.length) != 0};
   put_block(commit.batch, key, row);
   commit.fresh[key] = row;
   digests_.add(key, row.length, row.crc32c);

@@ -123,7 +123,7 @@ Result<void> BlockStore::place(const WritePtr& write) {
   const FileHint& hint = spec.file_hint;
   const uint32_t header = header_bytes(spec.path_hint.size() + hint.sealed_path.bytes.size() +
                                        hint.seal.key.bytes.size());
-  write->extent_bytes = extent_bytes(header, spec.capacity);
+  write->extent_bytes = extent_bytes(header, spec.capacity) + page_sum_bytes(spec.capacity);
   const uint64_t available = room_for(spec, write->replaces);
   if (write->extent_bytes > available) {
     refused(write->extent_bytes, spec.repair);

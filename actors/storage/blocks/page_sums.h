@@ -1,6 +1,6 @@
-// The disk has one checksum for each chunk of 64 KiB, so a small read must read a whole chunk.
-// While it does, it sums up each page of 4 KiB too. With these sums in memory, the next small read
-// in that chunk reads only its own pages.
+// A block of an earlier release has one checksum for each chunk of 64 KiB, so a small read must
+// read a whole chunk. While it does, it sums up each page of 4 KiB too. With these sums in memory,
+// the next small read in that chunk reads only its own pages.
 #pragma once
 
 #include <array>

@@ -44,13 +44,16 @@ class SegmentScan {
         at += kAlignment;
         continue;
       }
-      const BlockRow row{.segment = header_.segment,
-                         .offset = at,
-                         .header = region,
-                         .length = header->length,
-                         .crc32c = header->crc32c,
-                         .epoch = header->epoch,
-                         .created_ms = header->created_ms};
+      BlockRow row{.segment = header_.segment,
+                   .offset = at,
+                   .header = region,
+                   .length = header->length,
+                   .crc32c = header->crc32c,
+                   .epoch = header->epoch,
+                   .created_ms = header->created_ms};
+      // An earlier release may have cut them off.
+      row.has_page_sums =
+          header->has_page_sums && row.tail_end() + page_sum_bytes(row.length) <= size_;
       auto whole = verify(*header, row);
       if (!whole) ++unreadable;
       if (!whole || !*whole) {
@@ -296,7 +299,7 @@ class Recovery {
     Batch batch;
     DFS_CHECK(scan_blocks(table_, {}, [&](const BlockKey& key, const BlockRow& row) {
       const auto found = short_.find(row.segment);
-      if (row.bad || found == short_.end() || row.offset + row.bytes() <= found->second) {
+      if (row.bad || found == short_.end() || row.tail_end() <= found->second) {
         return true;
       }
       BlockRow bad = row;

@@ -3,6 +3,7 @@
 //
 //   segment file:  [segment header, 4 KiB] [extent] [extent] …
 //   extent:        [header, 4 or 8 KiB] [data, padded to 4 KiB] [tail: CRC table, padding, footer]
+//                  [page sums, if they do not fit into the tail]
 //
 // Everything starts at a multiple of 4 KiB. Integers are big-endian.
 #pragma once
@@ -46,6 +47,15 @@ constexpr uint64_t tail_bytes(uint64_t length) {
 constexpr uint32_t header_bytes(size_t hint_bytes) {
   return static_cast<uint32_t>(hint_bytes <= kShortHintBytes ? kAlignment : 2 * kAlignment);
 }
+constexpr uint64_t pages_of(uint64_t length) {
+  return data_bytes(length) / kAlignment;
+}
+// Behind the tail; 0: the tail has room for the checksums of the pages.
+constexpr uint64_t page_sum_bytes(uint64_t length) {
+  const bool fits = (chunks_of(length) + 1 + pages_of(length)) * 4 + kFooterBytes <= kAlignment;
+  return fits ? 0 : round_up(pages_of(length) * 4, kAlignment);
+}
+// Up to the end of the tail.
 constexpr uint64_t extent_bytes(uint32_t header, uint64_t length) {
   return header + data_bytes(length) + tail_bytes(length);
 }
@@ -96,8 +106,9 @@ struct ExtentHeader {
   std::string path_hint;
   FileHint file_hint;
   ShardHint shard = {};
+  bool has_page_sums = false;  // behind the tail
   DFS_FIELDS(cluster, segment, nonce, offset, object, index, group, epoch, length, capacity, crc32c,
-             created_ms, path_hint, file_hint, shard)
+             created_ms, path_hint, file_hint, shard, has_page_sums)
 
   BlockKey key() const { return {object, index, group}; }
   Place place() const { return {segment, nonce, offset}; }
@@ -111,8 +122,9 @@ struct BlockRow {
   uint64_t length = 0;
   uint32_t crc32c = 0;
   Epoch epoch = 0;
-  int64_t created_ms = 0;  // wall clock when it was written here; 0: unknown
-  bool bad = false;        // found damaged or unreadable: to be replaced
+  int64_t created_ms = 0;      // wall clock when it was written here; 0: unknown
+  bool bad = false;            // found damaged or unreadable: to be replaced
+  bool has_page_sums = false;  // behind the tail
 
   // The same copy, whatever has been found out about it since.
   bool same_extent(const BlockRow& other) const {
@@ -121,7 +133,10 @@ struct BlockRow {
   }
   uint64_t data_offset() const { return offset + header; }
   uint64_t tail_offset() const { return offset + header + data_bytes(length); }
-  uint64_t bytes() const { return extent_bytes(header, length); }
+  uint64_t tail_end() const { return offset + extent_bytes(header, length); }
+  uint64_t bytes() const {
+    return extent_bytes(header, length) + (has_page_sums ? page_sum_bytes(length) : 0);
+  }
 };
 
 // Fills `region` bytes at `out` with the sealed header: checksummed and padded with zeros.
@@ -132,18 +147,10 @@ void seal_extent_header(const ExtentHeader& header, uint8_t* out, uint32_t regio
 Result<SegmentHeader> open_segment_header(const uint8_t* bytes, size_t size);
 Result<ExtentHeader> open_extent_header(const uint8_t* bytes, size_t size, uint32_t& region);
 
-// The entries of a tail: the checksum of each chunk. Readers of a pack want a few KiB each. So its
-// table goes on with the size of its pages, and the checksum of each page. These lie in the padding
-// of the tail, which earlier releases skip.
+// The entries of a tail: the checksum of each chunk. The table may go on with the size of the
+// pages, and the checksum of each page. These lie in the padding of the tail, which earlier
+// releases skip.
 using ChunkTable = std::vector<uint32_t>;
-// The smallest pages whose checksums fit into the tail of such a block; 0: none would help.
-constexpr uint64_t page_bytes_for(uint64_t capacity) {
-  constexpr uint64_t kEntriesMax = (kAlignment - kFooterBytes) / 4;
-  for (uint64_t page = kAlignment; page < std::min(kChunkBytes, capacity); page *= 2) {
-    if (chunks_of(capacity) + 1 + round_up(capacity, page) / page <= kEntriesMax) return page;
-  }
-  return 0;
-}
 struct PageTable {
   uint64_t page_bytes = 0;  // 0: the table has none
   std::span<const uint32_t> sums = {};

@@ -3,44 +3,71 @@
 #include <algorithm>
 #include <cstring>
 
+#include "actors/table.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs::storage {
 
 namespace {
 
-// Copies while hashing: each chunk is hashed first and copied out of the processor's cache, so main
-// memory is read once. Fills one table entry per chunk and returns the checksum of all.
-uint32_t hash_chunks(const Payload& payload, uint8_t* copy_to, uint32_t* entries) {
+constexpr uint64_t kPagedReadBytesMax = 2 * kChunkBytes;
+
+// The checksum of `size` bytes from those of their pages. crc32c_combine() is linear, so four small
+// tables do its work for a whole page.
+uint32_t crc_of_pages(const uint32_t* sums, uint64_t size) {
+  static const auto shifted = [] {
+    std::array<std::array<uint32_t, 256>, 4> tables{};
+    for (uint32_t i = 0; i < 4 * 256; ++i)
+      tables[i / 256][i % 256] = crc32c_combine(i % 256 << (i / 256 * 8), 0, kAlignment);
+    return tables;
+  }();
+  if (size <= kAlignment) return *sums;
   uint32_t crc = 0;
-  for (size_t at = 0; at < payload.size(); at += kChunkBytes) {
-    const size_t size = std::min<size_t>(kChunkBytes, payload.size() - at);
-    const uint32_t chunk = crc32c(payload.data() + at, size);
-    if (copy_to != nullptr) std::memcpy(copy_to + at, payload.data() + at, size);
-    entries[at / kChunkBytes] = chunk;
-    crc = crc32c_combine(crc, chunk, size);
+  for (; size >= kAlignment; size -= kAlignment) {
+    crc = shifted[0][crc & 255] ^ shifted[1][crc >> 8 & 255] ^ shifted[2][crc >> 16 & 255] ^
+          shifted[3][crc >> 24] ^ *sums++;
   }
-  return crc;
+  return size == 0 ? crc : crc32c_combine(crc, *sums, size);
 }
 
-// Of a part that has passed its check.
-void hash_pages(Extent& extent, uint64_t offset, const Payload& payload) {
-  const uint64_t page = extent.page_bytes;
-  for (uint64_t at = 0; page != 0 && at < payload.size(); at += page) {
-    extent.page_sums[(offset + at) / page] =
-        crc32c(payload.data() + at, std::min<uint64_t>(page, payload.size() - at));
+void hash_pages(const uint8_t* data, uint64_t size, uint32_t* sums) {
+  for (uint64_t at = 0; at < size; at += kAlignment)
+    *sums++ = crc32c(data + at, std::min(kAlignment, size - at));
+}
+
+// Copies while hashing: each chunk is hashed first and copied out of the processor's cache, so main
+// memory is read once. Fills one entry per chunk and per page, and returns the checksum of all.
+uint32_t hash_chunks(const Payload& payload, uint8_t* copy_to, uint32_t* entries, uint32_t* pages) {
+  for (size_t at = 0; at < payload.size(); at += kChunkBytes) {
+    const size_t size = std::min<size_t>(kChunkBytes, payload.size() - at);
+    hash_pages(payload.data() + at, size, pages + at / kAlignment);
+    if (copy_to != nullptr) std::memcpy(copy_to + at, payload.data() + at, size);
+    entries[at / kChunkBytes] = crc_of_pages(pages + at / kAlignment, size);
   }
+  return payload.empty() ? 0 : crc_of_pages(pages, payload.size());
 }
 
 // Gives the table the entries of the tail.
 void complete_table(Extent& extent, uint64_t length) {
   extent.table.resize(chunks_of(length));
-  const uint64_t page = extent.page_bytes;
-  if (page == 0) return;
-  const auto pages = static_cast<ptrdiff_t>(round_up(length, page) / page);
-  extent.table.push_back(static_cast<uint32_t>(page));
-  extent.table.insert(extent.table.end(), extent.page_sums.begin(),
-                      extent.page_sums.begin() + pages);
+  extent.page_sums.resize(pages_of(length));
+  if (length <= kAlignment || page_sum_bytes(length) != 0) return;
+  extent.table.push_back(static_cast<uint32_t>(kAlignment));
+  extent.table.insert(extent.table.end(), extent.page_sums.begin(), extent.page_sums.end());
+}
+
+// Returns the number of bytes at `out`, which is the end of the tail.
+uint64_t put_page_sums(const Extent& extent, uint64_t length, uint8_t* out) {
+  static_assert(page_sum_bytes(kPartBytes) == 0, "a block of one part ends with its tail");
+  static_assert(tail_bytes(kBlockBytesMax) + page_sum_bytes(kBlockBytesMax) <=
+                BufferPool::kBufferBytes);
+  const uint64_t size = page_sum_bytes(length);
+  if (size == 0) return 0;
+  std::memset(out, 0, size);
+  for (const uint32_t sum : extent.page_sums) {
+    for (int shift = 24; shift >= 0; shift -= 8) *out++ = static_cast<uint8_t>(sum >> shift);
+  }
+  return size;
 }
 
 uint32_t crc_of(const ChunkTable& table, uint64_t length) {
@@ -101,6 +128,7 @@ ExtentHeader header_of(const Extent& extent, uint64_t length, uint32_t crc) {
   header.path_hint = extent.path_hint;
   header.file_hint = extent.file_hint;
   header.shard = extent.shard;
+  header.has_page_sums = page_sum_bytes(length) != 0;
   return header;
 }
 
@@ -108,8 +136,7 @@ ExtentHeader header_of(const Extent& extent, uint64_t length, uint32_t crc) {
 
 void Extent::make_room_for_sums() {
   table.resize(chunks_of(capacity));
-  if (file_hint.file_offset == FileHint::kPack) page_bytes = page_bytes_for(capacity);
-  if (page_bytes != 0) page_sums.resize(round_up(capacity, page_bytes) / page_bytes);
+  page_sums.resize(pages_of(capacity));
 }
 
 std::string segments_directory(const std::string& directory) {
@@ -154,8 +181,9 @@ Result<void> write_part(Extent& extent, BufferPool& buffers, uint64_t offset, Pa
                         uint32_t crc) {
   const auto buffer = buffers.take();
   uint32_t* entries = extent.table.data() + offset / kChunkBytes;
-  if (hash_chunks(payload, buffer.get(), entries) != crc) return wrong_payload(extent.key, offset);
-  hash_pages(extent, offset, payload);
+  uint32_t* pages = extent.page_sums.data() + offset / kAlignment;
+  if (hash_chunks(payload, buffer.get(), entries, pages) != crc)
+    return wrong_payload(extent.key, offset);
   const uint64_t size = data_bytes(payload.size());
   std::memset(buffer.get() + payload.size(), 0, size - payload.size());
   return write_data(*extent.file, extent.place.offset + extent.header + offset, buffer.get(), size);
@@ -167,7 +195,8 @@ Result<uint32_t> finish_extent(Extent& extent, BufferPool& buffers, uint64_t len
   const auto buffer = buffers.take();
   const uint64_t tail = extent.place.offset + extent.header + data_bytes(length);
   seal_tail(extent.key, extent.place, length, crc, extent.table, buffer.get());
-  DFS_CHECK(extent.file->write_at(tail, buffer.get(), tail_bytes(length)));
+  const uint64_t sums = put_page_sums(extent, length, buffer.get() + tail_bytes(length));
+  DFS_CHECK(extent.file->write_at(tail, buffer.get(), tail_bytes(length) + sums));
   seal_extent_header(header_of(extent, length, crc), buffer.get(), extent.header);
   DFS_CHECK(extent.file->write_at(extent.place.offset, buffer.get(), extent.header));
   return crc;
@@ -180,8 +209,9 @@ Result<uint32_t> seal_whole(Extent& extent, const Payload& payload, uint32_t crc
   const uint64_t length = payload.size();
   uint8_t* data = out + extent.header;
   extent.table.resize(chunks_of(length));
-  if (hash_chunks(payload, data, extent.table.data()) != crc) return wrong_payload(extent.key, 0);
-  hash_pages(extent, 0, payload);
+  extent.page_sums.resize(pages_of(length));
+  if (hash_chunks(payload, data, extent.table.data(), extent.page_sums.data()) != crc)
+    return wrong_payload(extent.key, 0);
   complete_table(extent, length);
   std::memset(data + length, 0, data_bytes(length) - length);
   seal_extent_header(header_of(extent, length, crc), out, extent.header);
@@ -352,10 +382,35 @@ bool read_pages(ReadJob& job, const PageTable& pages, uint64_t from) {
   return true;
 }
 
-// The checksums come from the tail of a pack, or from an earlier read in the same chunk.
+// The sums behind the tail count only if they add up to the checksums of their chunks.
+bool read_by_sums_behind_tail(ReadJob& job) {
+  const uint64_t first = job.offset / kChunkBytes * kChunkBytes;
+  const uint64_t size =
+      std::min(round_up(job.offset + job.length, kChunkBytes), job.row.length) - first;
+  if (size == job.length) return false;
+  std::array<uint32_t, pages_of(kPagedReadBytesMax + kChunkBytes)> sums = {};
+  const std::string_view bytes(reinterpret_cast<const char*>(job.buffer.get()), pages_of(size) * 4);
+  const auto read =
+      read_segment(job, job.row.tail_end() + pages_of(first) * 4, job.buffer.get(), bytes.size());
+  if (!read || *read != bytes.size()) return false;
+  for (size_t i = 0; i < pages_of(size); ++i) sums[i] = read_u32(bytes, i * 4);
+  for (uint64_t at = 0; at < size; at += kChunkBytes) {
+    const uint32_t chunk = crc_of_pages(&sums[pages_of(at)], std::min(kChunkBytes, size - at));
+    if (chunk != (*job.table)[(first + at) / kChunkBytes]) return false;
+  }
+  return read_pages(job, {kAlignment, sums}, first);
+}
+
+bool has_stored_pages(const ReadJob& job) {
+  return job.row.has_page_sums || pages_in(*job.table, job.row.length).page_bytes != 0;
+}
+
+// The checksums come from the disk, or from an earlier read in the same chunk.
 bool read_known_pages(ReadJob& job) {
+  if (job.length == 0 || job.length > kPagedReadBytesMax) return false;
   const PageTable stored = pages_in(*job.table, job.row.length);
-  if (stored.page_bytes != 0) return job.length <= 2 * kChunkBytes && read_pages(job, stored, 0);
+  if (stored.page_bytes != 0) return read_pages(job, stored, 0);
+  if (job.row.has_page_sums && read_by_sums_behind_tail(job)) return true;
   const uint64_t chunk = job.offset / kChunkBytes;
   return reads_few_pages(job) && job.pages && job.pages->chunk == (*job.table)[chunk] &&
          read_pages(job, {kAlignment, job.pages->pages}, chunk * kChunkBytes);
@@ -364,9 +419,7 @@ bool read_known_pages(ReadJob& job) {
 // Of a chunk that has passed its check.
 PageSums sum_pages(const uint8_t* chunk, uint64_t size, uint32_t crc) {
   PageSums sums{crc};
-  for (uint64_t at = 0; at < size; at += kAlignment) {
-    sums.pages[at / kAlignment] = crc32c(chunk + at, std::min(kAlignment, size - at));
-  }
+  hash_pages(chunk, size, sums.pages.data());
   return sums;
 }
 
@@ -394,6 +447,9 @@ Result<void> load_table(Disk& disk, ReadJob& job) {
 Result<void> read_range(Disk& disk, ReadJob& job) {
   DFS_CHECK(load_table(disk, job));
   if (read_known_pages(job)) return {};
+  // Even a read that does not wait makes the kernel fetch its bytes.
+  if (job.only_cached && job.length < kChunkBytes && has_stored_pages(job))
+    return Error{Code::unavailable, "the page cache lacks the pages"};
   const uint64_t first = job.offset / kChunkBytes * kChunkBytes;
   const uint64_t end = job.offset + job.length;
   const uint64_t last = std::min(round_up(end, kChunkBytes), job.row.length);
@@ -457,7 +513,8 @@ Result<void> verify_part(Disk& disk, ReadJob& job) {
 Result<void> compare_part(Disk& disk, ReadJob& job, const Payload& payload, uint32_t crc) {
   DFS_CHECK(load_table(disk, job));
   ChunkTable entries(chunks_of(payload.size()));
-  if (hash_chunks(payload, nullptr, entries.data()) != crc) {
+  std::vector<uint32_t> pages(pages_of(payload.size()));
+  if (hash_chunks(payload, nullptr, entries.data(), pages.data()) != crc) {
     return wrong_payload(job.key, job.offset);
   }
   const uint64_t first = job.offset / kChunkBytes;

@@ -28,7 +28,6 @@ struct Extent {
   int64_t created_ms = 0;
   std::shared_ptr<File> file;
   ChunkTable table;
-  uint64_t page_bytes = 0;  // of a pack; 0: its tail gets no pages
   std::vector<uint32_t> page_sums;
   ShardHint shard;  // set before the last part goes to the pool
 

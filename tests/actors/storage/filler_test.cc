@@ -112,6 +112,28 @@ TEST_SUITE("storage") {
     CHECK(count(nodes.blocks(2)) == 33);
   }
 
+  TEST_CASE("a repair keeps a hint with frames, and an older program does not get it") {
+    Nodes nodes(2);
+    nodes.set_group({1});
+    SUBCASE("compressed") {
+      nodes.file_hint.seal.compression = {Compression::kZstd, 9000, 100};
+    }
+    SUBCASE("encrypted") {
+      nodes.file_hint.seal = {.cipher = Cipher::aes_256_gcm,
+                              .key = {std::string(kWrapBytes + kKeyBytes, 'k')},
+                              .framed = true};
+    }
+    SUBCASE("a pack") {
+      nodes.file_hint.framed_pack = true;
+    }
+    REQUIRE(nodes.put(1, 1, noise(1, kSmall)));
+    nodes.set_group({1, 2});
+    REQUIRE(nodes.fill(2, nodes.fill_request({1})).state == FillState::done);
+    const HintView hint = nodes.hint(2, 1);
+    CHECK(hint.file == nodes.file_hint);
+    CHECK(nodes.ask(2, ReadHints{{{1, 0, hint.group}}}).code() == Code::invalid);
+  }
+
   TEST_CASE("a first block says on every copy whose it is, also after a fill and a power cut") {
     Nodes nodes(3);
     nodes.set_group({1});

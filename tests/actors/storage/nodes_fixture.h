@@ -255,7 +255,7 @@ struct Nodes {
     return answer->message.blocks;
   }
   HintView hint(NodeId at, ObjectId object, uint32_t index = 0) {
-    auto answer = ask(at, ReadHints{{{object, index, kGroup}}});
+    auto answer = ask(at, ReadHints{.blocks = {{object, index, kGroup}}, .frames = true});
     REQUIRE_MESSAGE(answer, answer.error().describe());
     REQUIRE(answer->message.hints.size() == 1);
     return answer->message.hints.front();

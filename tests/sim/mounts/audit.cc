@@ -68,6 +68,11 @@ std::string audit_objects(Table& table) {
       return "object " + std::to_string(id) + " counts " + std::to_string(counted) +
              " reasons and has " + std::to_string(reasons[id]);
     }
+    if (counted > 0 && row.stands_for != 0) {
+      const auto named = *Rows(table).get<ObjectRow>(keys::object(row.stands_for));
+      if (counted > 1 || !row.slices.empty() || !named || objects_in(named->slices) != std::set{id})
+        return "object " + std::to_string(id) + " is not the successor of one forwarder";
+    }
     reasons.erase(id);
     small += is_small_object(id) && row.pack == 0 ? 1 : 0;
   }
@@ -144,7 +149,9 @@ std::string audit_packs(Table& table) {
     const auto all = *rows.get<PackMembersRow>(keys::pack_members(row.pack));
     if (!all || std::ranges::count(all->objects, id) != 1) return name + " is not in its pack";
     ++members[row.pack].members;
-    members[row.pack].live_bytes += row.size + kTagBytes;
+    if (!are_frames_of(row.size, row.frames)) return name + " has the frames of another size";
+    members[row.pack].live_bytes += bytes_in_pack(row.size, row.frames);
+    members[row.pack].saved_bytes += saved_by_frames(row.size, row.frames);
     ++found.members;
     found.member_bytes += row.size;
   }
@@ -153,11 +160,13 @@ std::string audit_packs(Table& table) {
     const auto pack = *rows.get<PackRow>(keys::pack(id));
     const auto object = *rows.get<ObjectRow>(keys::object(id));
     if (!pack || !object || object->state != ObjectState::live) return name + " is in use and gone";
-    if (pack->members != counted.members || pack->live_bytes != counted.live_bytes) {
+    if (pack->members != counted.members || pack->live_bytes != counted.live_bytes ||
+        pack->saved_bytes != counted.saved_bytes) {
       return name + " counts its members wrongly";
     }
     if (2 * pack->live_bytes <= pack->room && !pack->marked) return name + " is half dead";
     ++found.packs;
+    found.saved_bytes += counted.saved_bytes;
     found.pack_bytes += object->size;
     found.to_rewrite += pack->marked ? 1 : 0;
   }

@@ -182,6 +182,20 @@ TEST_CASE("a client that knows no codes gets no shard and no band") {
   CHECK(opened->routes.at(0).members.size() == 6);
 }
 
+TEST_CASE("frames wait for the last old node, and then no old node joins") {
+  Coded test;
+  const SetPool compress{.name = "cold", .compress = PoolSwitch::on};
+  for (int i = 0; i < 7; ++i) {
+    CHECK(test.ask(compress).code() == Code::unsupported);
+    REQUIRE(test.add_node(i, "host-" + std::to_string(i), kFramesLevel).ok());
+  }
+  REQUIRE(test.ask(compress).ok());
+  CHECK(test.add_node(0, "host-0", kWholeBlocksLevel).code() == Code::unsupported);
+  const SetPool plain{.name = "cold", .compress = PoolSwitch::off, .frames = PoolSwitch::off};
+  REQUIRE(test.ask(plain).ok());
+  CHECK(test.add_node(7, "host-7", kWholeBlocksLevel).code() == Code::unsupported);
+}
+
 TEST_CASE("with new nodes, such a client sees a band as a group with copies") {
   Coded test;
   for (int i = 0; i < 7; ++i) {

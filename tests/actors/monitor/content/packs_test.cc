@@ -51,13 +51,15 @@ struct PackingMachine : Past {
   StoredPack upload(const std::vector<PackItem>& items, std::vector<uint64_t>& offsets) {
     const ObjectId id = tell<ObjectRange>(ReserveObjects{1})->first;
     const std::string key(kKeyBytes, static_cast<char>(id));
-    SealedPack sealed = seal_pack(key, items);
+    SealedPack sealed = seal_pack(key, items, format);
     offsets = sealed.offsets;
     nodes[id] = sealed.bytes;
     return {{Layout{id, kPackBytesMax, {target}, {}}, {{target, group(target).epoch, writers}}},
             sealed.bytes.size(),
             0,
-            Blob{key}};
+            Blob{key},
+            sealed.framed,
+            format == PackFormat::compressed};
   }
   Result<ObjectId> try_to_store(PackDraft draft) {
     std::vector<uint64_t> offsets;
@@ -116,6 +118,7 @@ struct PackingMachine : Past {
   std::map<ObjectId, std::string> nodes;
   uint64_t budget = 0;  // for resident objects
   GroupId target = 0;
+  PackFormat format = PackFormat::plain;
   std::vector<NodeId> writers = {1};
 };
 
@@ -381,6 +384,46 @@ TEST_SUITE("monitor") {
     CHECK(machine.state().packs == 1);
     CHECK(machine.live() == 1);
     CHECK(machine.slice_of("/a").object == pack);
+  }
+
+  TEST_CASE("packs: a member takes the format of each new pack, and keeps its size") {
+    PackingMachine machine(true, kFencingLevel);
+    REQUIRE(machine.ask(machine.commit_of("ab")).ok());
+    for (const bool compress : {true, false}) {
+      const auto fits = [&] {
+        Rows rows(*machine.table);
+        const ObjectRow row = *rows.require<ObjectRow>(keys::object(machine.member_of("/a")));
+        PoolView pool;
+        pool.frames = pool.compress = compress;
+        return has_format_of(pool, *rows.require<PackRow>(keys::pack(row.pack)), row);
+      };
+      CHECK_FALSE(fits());
+      machine.format = compress ? PackFormat::compressed : PackFormat::plain;
+      machine.move_member("/a");
+      CHECK(fits());
+      CHECK(machine.state().member_bytes == 2 * kMember);
+      CHECK((machine.state().saved_bytes > 0) == compress);
+      CHECK(*machine.open_in_pack(machine.slice_of("/a")) == std::string(kMember, 'a'));
+    }
+  }
+
+  TEST_CASE("packs: a commit with wrong frames changes nothing") {
+    PackingMachine machine(true, kFencingLevel);
+    machine.format = PackFormat::compressed;
+    CommitPack commit = machine.commit_of("ab");
+    MemberFrames& frames = commit.pack.framed.at(0).frames;
+    for (const MemberFrames& wrong : std::vector<MemberFrames>{{}, {0}, {1, 1}, {frames[0] + 1}}) {
+      frames = wrong;
+      CHECK(machine.ask(commit).code() == Code::invalid);
+      CHECK(machine.changes == 0);
+    }
+  }
+
+  TEST_CASE("packs: a small pack with much content is not tiny, because no other would fit to it") {
+    PackRow pack{.key = {}, .members = 4, .live_bytes = 9000, .room = 9000};
+    CHECK(pack.is_tiny());
+    pack.saved_bytes = kPackBytes / 2;
+    CHECK_FALSE(pack.is_tiny());
   }
 
   TEST_CASE("packs: a commit with a wrong member changes nothing") {

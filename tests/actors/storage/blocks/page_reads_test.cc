@@ -6,6 +6,8 @@
 namespace dfs::storage {
 namespace {
 
+constexpr uint64_t kWithSumsBehindTail = 4 * kPartBytes + 5000;
+
 struct StoreWithOneBlock : StoreFixture {
   bool reads(uint64_t offset, uint64_t length) {
     const Result<std::string> got = get(key, offset, length);
@@ -22,19 +24,27 @@ struct StoreWithOneBlock : StoreFixture {
   std::string bytes = content(1, 2 * kChunkBytes + 5000);
 };
 
-// One small read has passed the second chunk.
+// The block has the tail of an earlier release. One small read has passed the second chunk.
 struct StoreWithKnownPages : StoreWithOneBlock {
   StoreWithKnownPages() {
     REQUIRE(start().ok());
     REQUIRE(put(key, bytes).ok());
+    const BlockRow row = **store->find(key);
+    ChunkTable chunks;
+    for (size_t at = 0; at < bytes.size(); at += kChunkBytes)
+      chunks.push_back(crc32c(bytes.substr(at, kChunkBytes)));
+    std::string tail(tail_bytes(row.length), '\0');
+    seal_tail(key, store->check_of(key, row, nullptr)->place, row.length, row.crc32c, chunks,
+              reinterpret_cast<uint8_t*>(tail.data()));
+    disk.overwrite(segment(row.segment), row.tail_offset(), tail);
+    REQUIRE(start().ok());
     REQUIRE(reads(kChunkBytes, kAlignment));
   }
 };
 
-struct StoreWithPack : StoreWithOneBlock {
-  explicit StoreWithPack(uint64_t size) {
+struct StoreWithPages : StoreWithOneBlock {
+  explicit StoreWithPages(uint64_t size) {
     bytes = content(1, size);
-    hint.file_offset = FileHint::kPack;
     REQUIRE(start().ok());
     REQUIRE(put(key, bytes).ok());
   }
@@ -52,10 +62,11 @@ TEST_SUITE("storage") {
     CHECK(store.events == std::vector<std::string>{"block-corrupt"});
   }
 
-  TEST_CASE("the first read of a member of a pack reads only its pages, and finds damage in them") {
-    for (const uint64_t size : {uint64_t{20'000}, uint64_t{kPartBytes} + 5000}) {
+  TEST_CASE("the first small read in a new block reads only its pages, and finds damage in them") {
+    for (const uint64_t size :
+         {uint64_t{20'000}, uint64_t{kPartBytes} + 5000, kWithSumsBehindTail}) {
       CAPTURE(size);
-      StoreWithPack store(size);
+      StoreWithPages store(size);
       const uint64_t page = size / kAlignment * kAlignment - 2 * kAlignment;
       store.flip(page - 1);
       CHECK(store.reads(page + 10, size - page - 10));
@@ -66,12 +77,60 @@ TEST_SUITE("storage") {
     }
   }
 
-  TEST_CASE("the tail of a pack has the smallest pages whose checksums fit into it") {
-    CHECK(page_bytes_for(kAlignment) == 0);
-    CHECK(page_bytes_for(3 << 20) == 4096);
-    CHECK(page_bytes_for(5 << 20) == 8192);
-    CHECK(page_bytes_for(8 << 20) == 16'384);
-    CHECK(page_bytes_for(kBlockBytesMax) == 0);
+  TEST_CASE("a read of 4 KiB takes at most 16 KiB from the disk, also the first after a start") {
+    for (const uint64_t size : {uint64_t{200'000}, 3 * uint64_t{kPartBytes}, kBlockBytesDefault}) {
+      StoreWithPages store(size);
+      for (const uint64_t offset : {uint64_t{0}, kChunkBytes - 7, size / 3, size - kAlignment}) {
+        CAPTURE(offset);
+        REQUIRE(store.start().ok());
+        store.disk.pages_read = 0;
+        CHECK(store.reads(offset, kAlignment));
+        CHECK(store.disk.pages_read <= 4);
+      }
+      CHECK(store.reads(1, 2 * kChunkBytes));
+      CHECK(page_sum_bytes(size) <= size / 500);
+    }
+  }
+
+  TEST_CASE("a scan finds the page sums behind a tail") {
+    StoreWithPages store(kWithSumsBehindTail);
+    const BlockRow row = **store.store->find(store.key);
+    Batch lost;
+    erase_block(lost, store.key);
+    erase_mark(lost, row.segment);
+    REQUIRE(store.table.write(lost, Durability::synced).ok());
+    REQUIRE(store.start()->found == 1);
+    CHECK((*store.store->find(store.key))->bytes() == row.bytes());
+    store.flip(kAlignment);
+    CHECK(store.reads(0, kAlignment));
+  }
+
+  TEST_CASE("wrong page sums behind a tail cost no block, and prove no wrong bytes") {
+    StoreWithPages store(kWithSumsBehindTail);
+    const BlockRow row = **store.store->find(store.key);
+    const std::string path = store.segment(row.segment);
+    const std::string other = content(2, kAlignment);
+    std::string sum;
+    append_u32(sum, crc32c(other));
+    store.disk.overwrite(path, row.tail_end(), sum);
+    SUBCASE("damaged") {
+      CHECK(store.reads(0, kAlignment));
+    }
+    SUBCASE("cut off") {
+      REQUIRE((*store.disk.open(path, {}))->truncate(row.tail_end()).ok());
+      CHECK(store.start()->lost == 0);
+      CHECK(store.reads(0, kAlignment));
+    }
+    SUBCASE("page and sum are those of a former block") {
+      store.disk.overwrite(path, row.data_offset(), other);
+      CHECK_FALSE(store.reads(0, kAlignment));
+    }
+  }
+
+  TEST_CASE("the tail has the checksums of the pages if they fit into it") {
+    CHECK(page_sum_bytes(3 << 20) == 0);
+    CHECK(page_sum_bytes(4 << 20) == 4096);
+    CHECK(page_sum_bytes(kBlockBytesMax) == 128 << 10);
     const ChunkTable table{11, 4096, 1, 2, 3};
     std::vector<uint8_t> tail(tail_bytes(10'000));
     seal_tail({1, 0, 0}, {}, 10'000, 7, table, tail.data());
@@ -95,7 +154,7 @@ TEST_SUITE("storage") {
     CHECK(store.events == std::vector<std::string>{"block-corrupt"});
   }
 
-  TEST_CASE("the first small read in a chunk checks all of it") {
+  TEST_CASE("the first small read in a chunk of an earlier release checks all of it") {
     StoreWithKnownPages store;
     store.flip(kChunkBytes - 1);
     CHECK_FALSE(store.reads(0, kAlignment));
