@@ -125,20 +125,21 @@ Result<Rewrites> packs_to_rewrite(Rows& rows, ObjectId& next, const RewriteChoic
 
 Result<std::vector<ObjectId>> due_tiny_packs(Rows& rows, const RewriteChoice& choice) {
   const std::string prefix = keys::tiny_packs_in(choice.pool);
+  const size_t enough = choice.compress ? kMergedCompressedPacksMin : kMergedPacksMin;
   std::vector<ObjectId> due;
   uint64_t pool_key = 0;
   size_t seen = 0;
   DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](std::string_view key, auto value) {
     const uint64_t its_key = read_u64(key, prefix.size());
     if (std::exchange(pool_key, its_key) != its_key) {
-      if (due.size() >= kMergedPacksMin) return false;
+      if (due.size() >= enough) return false;
       due.clear();
     }
     const Result<RewriteRow> row = decode<RewriteRow>(value);
     if (row && row->marked_ms <= choice.due_ms) due.push_back(number_in(key));
     return due.size() < kMergedPacksMax && ++seen < kTinyPacksAtOnce;
   }));
-  if (due.size() < kMergedPacksMin) due.clear();
+  if (due.size() < enough) due.clear();
   return due;
 }
 

@@ -52,6 +52,7 @@ struct RewriteChoice {
   PoolId pool = 0;
   int64_t due_ms = INT64_MAX;  // packs that were marked later wait
   uint64_t room = UINT64_MAX;  // for the new pack
+  bool compress = false;       // as the pool has it
 };
 struct Rewrites {
   std::vector<OldPack> packs = {};  // their live members fill about one new pack
@@ -63,6 +64,8 @@ Result<Rewrites> packs_to_rewrite(Rows& rows, ObjectId& next, const RewriteChoic
 
 // The tiny packs that are due, of the first pool key that has at least kMergedPacksMin of them.
 inline constexpr size_t kMergedPacksMin = 16;
+// Compressed packs are smaller, so the headers and tails of their blocks weigh more.
+inline constexpr size_t kMergedCompressedPacksMin = 4;
 Result<std::vector<ObjectId>> due_tiny_packs(Rows& rows, const RewriteChoice& choice);
 // As many of those as fit into one new pack.
 Result<std::vector<OldPack>> packs_to_merge(Rows& rows, const RewriteChoice& choice);

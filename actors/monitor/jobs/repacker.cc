@@ -46,6 +46,7 @@ Task<Result<JobStep>> Repacker::merge(PoolId id, JobGate& gate, JobStep done) {
   DFS_CO_VALUE(const auto vault, vault_of(rows));
   if (vault && vault->away.objects > 0) co_return done;
   RewriteChoice choice{id, packs_due_ms(head_)};
+  choice.compress = head_.cluster.pool(id).compress;
   DFS_CO_VALUE(const std::vector<ObjectId> due, due_tiny_packs(rows, choice));
   if (due.empty()) co_return done;
   const PoolView pool = head_.cluster.pool(id);

@@ -419,6 +419,16 @@ TEST_SUITE("monitor") {
     }
   }
 
+  TEST_CASE("packs: a pool that compresses merges four tiny packs") {
+    PackingMachine machine(true, kFencingLevel);
+    machine.format = PackFormat::compressed;
+    for (const char* name : {"a", "b", "c", "d"})
+      REQUIRE(machine.ask(machine.commit_of(name)).ok());
+    Rows rows(*machine.table);
+    CHECK(packs_to_merge(rows, {})->empty());
+    CHECK(packs_to_merge(rows, {.compress = true})->size() == 4);
+  }
+
   TEST_CASE("packs: a small pack with much content is not tiny, because no other would fit to it") {
     PackRow pack{.key = {}, .members = 4, .live_bytes = 9000, .room = 9000};
     CHECK(pack.is_tiny());
