@@ -36,6 +36,8 @@ const char* invalid_file(const FoundFile& found) {
   if (found.layout.object == 0) return "object is 0";
   if (const char* why = found.layout.invalid()) return why;
   if (const char* why = found.seal.invalid()) return why;
+  if (found.seal.compression.is_set() && found.seal.stored_size(0) != found.size)
+    return "the compression is of another size";
   if (found.size == 0) return "a file without blocks";
   if (found.file_offset > kFileBytesMax) return "an object lies above 1 PiB";
   const uint64_t blocks = (found.size - 1) / found.layout.block_bytes + 1;

@@ -201,6 +201,7 @@ AssembledFile assemble_file(ObjectId id, const HintView& hint, const ChosenBlock
   AssembledFile file;
   file.path = hint.path;
   file.ino = hint.file.ino;
+  file.first_upload = hint.file.descent.first;
   file.file_offset = hint.file.file_offset;
   file.blocks = blocks.size();
   file.bytes = sum.bytes;
@@ -219,6 +220,8 @@ AssembledFile assemble_file(ObjectId id, const HintView& hint, const ChosenBlock
   if (!hint.path.empty()) found.name = base_name(hint.path);
   std::tie(file.guess, file.text) =
       judged(file, sum, hint.file, blocks.contains(0), ends_open(hint.file, blocks, block_bytes));
+  // Its index has a fixed place, also if that block is missing.
+  if (found.seal.compression.is_set()) found.size = found.seal.stored_size(0);
   if (last >= kBlocksMax) return file;
   std::vector<std::optional<GroupId>> groups(last + 1);
   for (const auto& [index, block] : blocks) groups[index] = block.group;
@@ -284,13 +287,12 @@ void Assembly::add(NodeId, const HintView& hint) {
     known = hint;
     return;
   }
-  // Without its pool's key an encrypted file has no path, but it can be kept for when the key is
-  // there.
-  if (hint.path.empty() && known.path.empty() && hint.file.seal.cipher != Cipher::none) {
-    known = hint;
+  // Without its pool's key an encrypted file has no path. Its seal must stay all the same.
+  if (hint.path.empty() || bad_path(hint.path) != nullptr || hint.path == "/") {
+    const bool matters = hint.file.seal.changes_bytes() || hint.file.descent.named != 0;
+    if (known.path.empty() && matters) (known = hint).path.clear();
+    return;
   }
-  if (hint.path.empty()) return;
-  if (bad_path(hint.path) != nullptr || hint.path == "/") return;
   // All copies should say the same; were they not, the order of the lists must not matter.
   if (known.path.empty() || hint.path < known.path) known = hint;
 }
@@ -471,11 +473,9 @@ Assembled Assembly::assemble() const {
     (object.is_pack() ? packs : out.files).push_back(std::move(file));
   }
   for (const auto& [id, why] : odd_) out.odd.push_back({id, why});
+  take_successors(copies_of, out);
   unpack(std::move(packs), copies_of, out);
-  const auto place = [](const AssembledFile& file) {
-    return std::pair(file.found.layout.object, file.found.member);
-  };
-  std::ranges::sort(out.files, {}, place);
+  order_by_uploads(out.files);
   Ino highest_ino = 0;
   for (const AssembledFile& file : out.files) {
     if (file.ino <= kFoundInoMax) highest_ino = std::max(highest_ino, file.ino);
@@ -487,7 +487,9 @@ Assembled Assembly::assemble() const {
   join_pieces(out.files);
   share_paths(out.files);
   doubt_pieces(out.files);
-  std::ranges::sort(out.files, {}, place);
+  std::ranges::sort(out.files, {}, [](const AssembledFile& file) {
+    return std::pair(file.found.layout.object, file.found.member);
+  });
   out.groups = found_groups(holdings);
   return out;
 }

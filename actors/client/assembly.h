@@ -43,12 +43,14 @@ struct AssembledFile {
   Ino ino = 0;                  // as FileHint has them
   uint64_t file_offset = FileHint::kWhole;
   std::vector<FoundFile> pieces = {};  // later objects that are written over it, in order
+  ObjectId first_upload = 0;           // Descent::first
 };
 
 // Steps of Assembly::assemble() for packs (members.cc). Each entry of a table becomes a file. Of a
 // member that the packer has copied, the newest good copy stays. The packer numbers a pack long
 // after its members were written, so their times say which content is newer.
 AssembledFile member_of(const AssembledFile& pack, const PackEntry& entry, uint32_t member);
+void order_by_uploads(std::vector<AssembledFile>& files);
 void drop_copied_members(std::vector<AssembledFile>& files);
 void order_by_writing(std::vector<AssembledFile>& files);
 
@@ -82,6 +84,7 @@ struct Assembled {
   // Only in a restore: the objects with blocks outside of their layouts.
   std::vector<FoundLayout> moved = {};      // that the table knows
   std::vector<FoundLayout> leftovers = {};  // of `files`
+  std::vector<FoundFile> successors = {};   // of objects whose blocks a move has ended
 };
 
 // What a block is, by most of its good copies; by most of the damaged ones when there are no
@@ -127,6 +130,10 @@ class Assembly {
   std::map<NodeId, std::vector<BlockName>> hints_wanted();
   // When all hints are there: first this, then the tables.
   void drop_odd_copies();
+  // For a restore: the objects that unknown ones claim to stand for. It wants their rows and those
+  // of their parts, and then the hints once more.
+  std::vector<ObjectId> ancestors_wanted() const;
+  void add_ancestor(const ObjectFacts& facts);
   std::vector<WantedTable> tables_wanted() const;
   // `members` as known_members() returns them.
   void add(ObjectId pack, std::vector<PlacedEntry> table, std::vector<ObjectFacts> members = {}) {
@@ -191,6 +198,8 @@ class Assembly {
   ChosenBlocks follow(const Object& object, Assembled& out) const;
   static std::vector<GroupId> leftovers_of(const Object& object, const Layout& layout);
   void hold_leftovers(const Object& object, std::map<GroupId, Holding>& holdings) const;
+  bool has_lost_blocks(ObjectId named) const;
+  void take_successors(const std::map<ObjectId, uint32_t>& copies, Assembled& out) const;
   void unpack(std::vector<AssembledFile> packs, const std::map<ObjectId, uint32_t>& copies,
               Assembled& out) const;
 
@@ -201,6 +210,7 @@ class Assembly {
   std::string default_class_;
   std::map<ObjectId, std::string> odd_;
   std::map<ObjectId, Object> objects_;
+  std::map<ObjectId, ObjectFacts> ancestors_;
   Epoch epoch_ = 0;
 };
 

@@ -40,6 +40,16 @@ AssembledFile member_of(const AssembledFile& pack, const PackEntry& entry, uint3
   return file;
 }
 
+// A successor takes the place of the upload that brought its content. Of those with one content,
+// the oldest whole one comes last, and so it gets the path.
+void order_by_uploads(std::vector<AssembledFile>& files) {
+  std::ranges::sort(files, {}, [](const AssembledFile& file) {
+    const ObjectId own = file.found.layout.object;
+    return std::tuple(file.first_upload != 0 ? file.first_upload : own, file.found.member,
+                      file.guess == Guess::none, ~own);
+  });
+}
+
 void drop_copied_members(std::vector<AssembledFile>& files) {
   std::map<decltype(identity_of(files.front())), size_t> places;
   std::vector<AssembledFile> kept;

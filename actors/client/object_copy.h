@@ -1,8 +1,9 @@
 // Reads and writes the stored bytes of an object, under its own number: for a move to another pool,
-// and for the vault. It needs no key.
+// and for the vault. Only a new format needs a key.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "broker/calls.h"
@@ -39,7 +40,16 @@ struct ObjectLabel {
 // `object` is as ObjectCopy::locate() gives it.
 Task<Result<ObjectLabel>> label_of_object(Calls* calls, SliceList object);
 
-// An object whose bytes come from outside of the cluster.
+// How the content of an object is stored anew. The upload then needs all copies.
+struct NewFormat {
+  bool compress = false;
+  bool framed = false;
+  std::string key = {};  // empty: no encryption
+  Blob wrapped_key = {};
+  bool frees = false;  // as in PlanFile
+};
+
+// An object whose bytes come from outside of the cluster, or from another object.
 struct ObjectArrival {
   ObjectId object = 0;
   ObjectLabel label = {};  // its hint has the size, and that of the blocks
@@ -48,6 +58,7 @@ struct ObjectArrival {
   // It gives all bytes of the range. The ranges mostly follow each other.
   std::function<Task<Result<std::string>>(FileRange)> read = {};
   std::function<Task<Result<void>>(CommitFile)> commit = {};  // as in ObjectCopy
+  std::optional<NewFormat> format = {};  // with it, the size and the ranges are of the content
 };
 
 Task<Result<void>> store_object(Workbench bench, ObjectArrival order);

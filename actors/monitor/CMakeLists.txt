@@ -84,6 +84,7 @@ dfs_library(dfs_monitor
   content/declare_dead.cc
   content/file_target.cc
   content/forget_objects.cc
+  content/forwarders.cc
   content/joined_pack.cc
   content/make_link.cc
   content/object_pools.cc
@@ -138,6 +139,7 @@ dfs_library(dfs_monitor
   jobs/packer.cc
   jobs/proposal.cc
   jobs/repacker.cc
+  jobs/rewriter.cc
   jobs/scheduler.cc
   jobs/spreader.cc
   jobs/sweep.cc

@@ -22,6 +22,12 @@ Result<void> check_content(const CommitWrites& request) {
   return Error{Code::corrupt, "the content does not match its checksum; nothing was written"};
 }
 
+// An older head would drop these fields, and then take the stored bytes for the content.
+Result<void> check_heads_know(const Leadership& head, const Seal& seal) {
+  if (!seal.has_frames() || head.replica.level() >= kFencingLevel) return {};
+  return Error{Code::unsupported, "compression and frames need a newer version on all heads"};
+}
+
 const PoolView* any_encrypted_pool(const ClusterView& cluster) {
   const std::vector<PoolView>& pools = cluster.map().pools;
   const auto found = std::ranges::find_if(pools, &PoolView::encrypted);
@@ -157,6 +163,7 @@ Result<std::string> CommitRequests::prepare_file(const CommitFile& request) {
     return Error{Code::invalid, "content_wrapped is filled in by the head"};
   }
   DFS_CHECK(check_inline(request, request.path));
+  DFS_CHECK(check_heads_know(head_, request.seal));
   DFS_CHECK(pool_keys_.check_seal(request));
   if (object == 0 || !has_whole_bands(request.layout)) return pool_keys_.wrap_content(request);
   CommitFile coded = request;
@@ -170,6 +177,7 @@ Result<std::string> CommitRequests::prepare_writes(const CommitWrites& request) 
   if (request.content.bytes.size() > kTinyBytesMax) DFS_CHECK(check_room_for(request.file));
   for (const StoredObject& object : request.objects) {
     DFS_CHECK(grants_.check_upload_of(authority_.asker(), object.layout.object, object.grant));
+    DFS_CHECK(check_heads_know(head_, object.seal));
     DFS_CHECK(pool_keys_.check_seal(upload_in(request, request.file.path)));
   }
   if (!request.objects.empty() && has_whole_bands(request.objects.front().layout)) {
@@ -237,6 +245,7 @@ Result<std::string> CommitRequests::prepare_put(const PutKey& request) {
   const ObjectId object = content.layout.object;
   if (object != 0) DFS_CHECK(grants_.check_upload_of(authority_.asker(), object, content.grant));
   DFS_CHECK(check_inline(content, request.name.path(), request.pool));
+  DFS_CHECK(check_heads_know(head_, content.seal));
   if (!has_check) DFS_CHECK(pool_keys_.check_seal(content));
   if (object != 0 && has_whole_bands(content.layout)) {
     PutKey coded = request;

@@ -62,6 +62,17 @@ void KeyRequests::on(const Envelope& envelope, const ImportPack& request) {
            : head_.service.change(envelope);
 }
 
+// An older head would take the stored bytes for the content.
+void KeyRequests::on(const Envelope& envelope, const ImportFiles& request) {
+  const auto is_new = [](const FoundFile& file) {
+    return file.seal.has_frames() || file.stands_for != 0;
+  };
+  if (head_.replica.level() >= kFencingLevel || std::ranges::none_of(request.files, is_new))
+    return head_.service.change(envelope);
+  head_.service.refuse(
+      envelope, {Code::unavailable, "the nodes have content in frames; upgrade all heads first"});
+}
+
 void KeyRequests::on(const Envelope& envelope, const GetGrantKeys& request) {
   const auto node = node_of(envelope.header.from);
   if (!node) return head_.service.refuse(envelope, node.error());

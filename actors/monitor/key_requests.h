@@ -25,6 +25,7 @@ class KeyRequests {
   void on(const Envelope& envelope, const GetNodePass& request);
   void on(const Envelope& envelope, const OpenPack& request);
   void on(const Envelope& envelope, const ImportPack& request);
+  void on(const Envelope& envelope, const ImportFiles& request);
   void on(const Envelope& envelope, const GetGrantKeys& request);
   void on(const Envelope& envelope, const RotateGrantKey& request);
   void on(const Envelope& envelope, const SetPool& request);

@@ -427,6 +427,8 @@ constexpr OperationRow kRows[] = {
     log_only<QueueSmallObjects, queue_small_objects, kPacksLevel>(),
     log_only<BeginMoves, begin_moves, kCodesLevel>(kLeavesDirectories),
     log_only<FinishMove, finish_move, kCodesLevel>(kLeavesDirectories),
+    log_only<FinishRewrite, finish_rewrite, kFencingLevel>(kLeavesDirectories),
+    log_only<NoteIncompressible, note_incompressible, kFencingLevel>(kLeavesDirectories),
     log_only<NoteMove, note_move, kCodesLevel>(kLeavesDirectories),
     log_only<KeepVault, keep_vault, kServersLevel>(kLeavesDirectories),
     log_only<ClearVault, clear_vault, kServersLevel>(kLeavesDirectories),

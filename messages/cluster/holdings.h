@@ -47,9 +47,9 @@ struct ObjectFacts {
   uint64_t size = 0;
   uint32_t crc32c = 0;               // of what is stored; of a small object only with `ino`
   Layout layout = {};                // if it has blocks
-  std::vector<ObjectId> parts = {};  // of an index
+  std::vector<ObjectId> parts = {};  // of an index or a forwarder
   ObjectId pack = 0;                 // of a small object; 0: its bytes are on the heads
-  uint64_t proof = 0;                // of a small object, as in PackEntry
+  uint64_t proof = 0;                // as in PackEntry; an index has none
   Ino ino = 0;                       // it is the whole content of this file
   bool in_vault = false;             // its blocks are not on the nodes yet
   bool has_blocks() const { return layout.object != 0; }

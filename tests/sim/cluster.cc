@@ -106,7 +106,8 @@ void Cluster::add_head(uint32_t number) {
   monitor.make = [this, number, broker_name](Bus& bus, Process& process) {
     MonitorSettings settings;
     settings.directory = kMonitorDirectory;
-    settings.found = founds(process, number);
+    if (number == 1) settings.rebuild = rebuilds;
+    settings.found = founds(process, number) || !settings.rebuild.empty();
     settings.join = !settings.found;
     if (number == 1) settings.restore = restores;
     if (number == 1) settings.restore_from = restores_from;

@@ -47,6 +47,7 @@ class Cluster {
   // Not empty: the first head starts with --restore, for the cluster of this id.
   std::string restores;
   std::string restores_from;   // likewise with --restore-from, for this file on its disk
+  std::string rebuilds;        // likewise with --rebuild
   std::string first_password;  // of the administrator, once the cluster is founded
   dfs::vault::Settings vault;  // of the heads that start from now on
   uint64_t added_bytes = 0;    // to the capacity of the nodes that start from now on

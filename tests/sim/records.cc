@@ -74,7 +74,7 @@ void Records::take(std::string_view key, std::string_view value) {
 // A head that lags behind may tell of an object as it was before it died or moved.
 void Records::take_object(ObjectId object, ObjectRow row) {
   if (is_small_object(object) || is_index(object)) return;  // it has no blocks
-  if (row.state == ObjectState::dead) {
+  if (!row.has_own_bytes()) {
     live_.erase(object);
     died_[object] = true;
     return;

@@ -32,6 +32,10 @@ class HeadsRestore {
     Importer importer(client_.calls(), assembled, kImportDeadline);
     DFS_AWAIT_OK(importer.import_groups(0, ""));
     DFS_AWAIT_VALUE(summary_.moved, importer.adopt_layouts(assembled.moved));
+    for (const FoundFile& successor : assembled.successors) {
+      DFS_AWAIT_VALUE(const auto taken, importer.import_file(successor));
+      summary_.moved += taken ? 1 : 0;
+    }
     DFS_AWAIT_OK(importer.import_packs());
     for (const ImportPack& pack : assembled.packs) {
       for (const ObjectId member : pack.adopted) summary_.moved += member != 0 ? 1 : 0;

@@ -20,9 +20,20 @@ bool has_no_good_copy(Code code) {
   return code == Code::corrupt || code == Code::no_such_block;
 }
 
+// The writer of an unfinished version may change it, and the checksum may be unknown.
+std::array<uint64_t, 4> mark_of_content(const InodeInfo& info) {
+  const bool is_known = info.crc32c_known || !info.unfinished;
+  return {info.ino, info.version, info.size, is_known ? info.crc32c : ~info.object};
+}
+
+Error rewritten_meanwhile(const std::string& path) {
+  return {Code::conflict, path + " got another format while it was read; get it again"};
+}
+
 }  // namespace
 
 void BlockReader::begin(const OpenFileReply& opened) {
+  content_ = mark_of_content(opened.info);
   layout_ = opened.layout;
   stored_bytes_ = opened.seal.stored_size(opened.info.size);
   if (opened.seal.cipher != Cipher::none) {
@@ -448,6 +459,7 @@ void BlockReader::follow(const OpenFileReply& opened) {
 Task<Result<void>> BlockReader::reopen() {
   if (reopening_) {
     while (reopening_) DFS_AWAIT(reopened_.wait());
+    if (is_rewritten_) co_return rewritten_meanwhile(path_);
     co_return Result<void>();  // the caller looks again
   }
   reopening_ = true;
@@ -455,8 +467,13 @@ Task<Result<void>> BlockReader::reopen() {
   const Result<Answer<OpenFile>> answer = DFS_AWAIT(transfer_.ask_monitor(OpenFile{
       path_, transfer_.options.stale, transfer_.options.at, true, false, true, true, true}));
   reopening_ = false;
-  if (answer && answer->message.layout.object == layout_.object) follow(answer->message);
+  if (answer && answer->message.layout.object == layout_.object) {
+    follow(answer->message);
+  } else if (answer && answer->message.layout.object != 0) {
+    is_rewritten_ = is_rewritten_ || mark_of_content(answer->message.info) == content_;
+  }
   reopened_.notify();
+  if (is_rewritten_) co_return rewritten_meanwhile(path_);
   if (!answer) co_return answer.error();
   if (answer->message.layout.object != layout_.object) {
     co_return Error{Code::conflict, path_ + " was replaced while it was read; get it again"};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <deque>
 #include <map>
 #include <memory>
@@ -43,6 +44,8 @@ class BlockReader {
   // The same with one attempt at each replica, and without a question to the heads.
   Task<Result<Part>> fetch_once(BlockRange range);
 
+  // A move has put the same content into another object. fetch() then fails with `conflict`.
+  bool is_rewritten() const { return is_rewritten_ || (moved_ && moved_->is_rewritten()); }
   uint64_t bytes_cached() const { return bytes_cached_ + (moved_ ? moved_->bytes_cached() : 0); }
   uint32_t hedged() const { return hedged_ + (moved_ ? moved_->hedged() : 0); }
   uint32_t failed_over() const { return failed_over_ + (moved_ ? moved_->failed_over() : 0); }
@@ -147,6 +150,8 @@ class BlockReader {
   bool may_be_dead_ = false;  // then a missing block is no sign of damage
   // It reads the object after a move to another pool. Rounds under way keep their layout.
   std::unique_ptr<BlockReader> moved_;
+  std::array<uint64_t, 4> content_ = {};  // it tells one content of the path from another
+  bool is_rewritten_ = false;
   uint32_t hedged_ = 0;
   uint32_t failed_over_ = 0;
 };

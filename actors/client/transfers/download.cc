@@ -138,7 +138,22 @@ Task<Result<void>> Download::begin_reading(const OpenFileReply& opened) {
 }
 
 Task<Result<Part>> Download::fetch_part(BlockRange range, std::shared_ptr<Sink> sink) {
-  return sliced_ ? sliced_->fetch(range, std::move(sink)) : reader_.fetch(range, std::move(sink));
+  return sliced_ ? sliced_->fetch(range, std::move(sink)) : fetch_of_object(range, std::move(sink));
+}
+
+// The ranges stay those of the object that was opened. A pin needs all parts of one object.
+Task<Result<Part>> Download::fetch_of_object(BlockRange range, std::shared_ptr<Sink> sink) {
+  if (rewritten_ == nullptr) {
+    Result<Part> part = DFS_AWAIT(reader_.fetch(range, sink));
+    const bool can_follow = reader_.is_rewritten() && transfer_.options.cache != CacheUse::pin;
+    if (part || part.code() >= Code::local_io || !can_follow) co_return part;
+  }
+  if (rewritten_ == nullptr) {
+    const OpenFileReply opened{info_, {}, {}, {}, freshness_};
+    rewritten_ = std::make_unique<SlicedContent>(transfer_, path_, opened, false);
+  }
+  range.length = static_cast<uint32_t>(content_length(range.length));
+  co_return DFS_AWAIT(rewritten_->fetch(range, std::move(sink)));
 }
 
 // Each job of the pool costs more than the bytes of a small file. So the sink gets only one.

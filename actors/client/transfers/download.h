@@ -53,6 +53,7 @@ class Download {
   bool uses_cache() const;
   Task<Result<void>> begin_reading(const OpenFileReply& opened);
   Task<Result<Part>> fetch_part(BlockRange range, std::shared_ptr<Sink> sink);
+  Task<Result<Part>> fetch_of_object(BlockRange range, std::shared_ptr<Sink> sink);
   Task<void> read_parallel();
   Task<void> stream(uint32_t number);
   Task<void> fetch_to_sink(std::shared_ptr<Lane> lane, BlockRange range);
@@ -89,7 +90,8 @@ class Download {
   std::shared_ptr<CachedObject> cached_;
   std::unique_ptr<CacheFill> fill_;
   BlockReader reader_;
-  std::unique_ptr<SlicedContent> sliced_;  // in its place, with `by_slices_`
+  std::unique_ptr<SlicedContent> sliced_;     // in its place, with `by_slices_`
+  std::unique_ptr<SlicedContent> rewritten_;  // in its place, after a move into another format
   Notes notes_;
   std::map<uint32_t, BlockDone> kept_;  // that an interrupted download left
   uint64_t bytes_resumed_ = 0;

@@ -36,7 +36,7 @@ Task<Result<TransferReport>> Upload::put_in_order() {
     const CommitFileReply reply{committed_->ino, committed_->version, false, {}};
     co_return report_of(reply, *committed_);
   }
-  if (placement_.plan().compress) {
+  if (compresses()) {
     source_ = compressor_ =
         std::make_shared<Compressor>(transfer_, source_, std::exchange(ahead_, {}));
     kept_block_bytes_ = placement_.block_bytes();

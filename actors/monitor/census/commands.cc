@@ -8,7 +8,7 @@ namespace {
 
 Result<void> set_given_up(VersionedRows& rows, ObjectId id, bool is_given_up) {
   DFS_VALUE(auto object, rows.get<ObjectRow>(keys::object(id)));
-  if (!object || object->state != ObjectState::live) return {};
+  if (!object || !object->has_own_bytes()) return {};
   object->given_up = is_given_up;
   rows.put(keys::object(id), std::move(*object));
   return {};

@@ -70,6 +70,8 @@ Task<Result<Readability>> HarmSearch::judge(std::vector<Slice> slices) {
     if (!object || object->state != ObjectState::live || object->given_up) continue;
     if (is_index(slice.object)) {
       slices.insert(slices.end(), object->slices.begin(), object->slices.end());
+    } else if (is_forwarder(slice.object, *object)) {
+      slices.push_back({0, slice.length, object->slices.front().object, slice.object_offset});
     } else if (is_small_object(slice.object)) {
       if (object->pack != 0) slices.push_back({0, object->size, object->pack, object->pack_offset});
     } else {
@@ -80,7 +82,7 @@ Task<Result<Readability>> HarmSearch::judge(std::vector<Slice> slices) {
   co_return worst;
 }
 
-// The offsets of an encrypted object are not those of its blocks, so all its blocks count.
+// The offsets of a sealed object are not those of its blocks, so all its blocks count.
 Task<Result<Readability>> HarmSearch::judge_blocks(Slice slice, ObjectRow object) {
   if (object.absence == Absence::lost) co_return Readability::lost;
   uint32_t index = 0;

@@ -1,4 +1,5 @@
 #include "actors/monitor/content/absent_objects.h"
+#include "actors/monitor/content/forwarders.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/tree/tree.h"
 
@@ -19,14 +20,15 @@ Result<OpenFileReply> open_file(Rows& rows, const ClusterView& cluster, const Op
     reply.content = std::move(found->inode.content);
     return reply;
   }
-  auto object = rows.require<ObjectRow>(keys::object(reply.info.object));
-  if (!object) return object.error();
+  DFS_VALUE(NumberedObject object, follow_forwarder(rows, reply.info.object));
   AbsentObjects absent;
-  absent.note(reply.info.object, *object);
+  absent.note(object.id, object.row);
   DFS_CHECK(absent.check());
-  reply.layout = object->layout(reply.info.object);
-  reply.seal = std::move(object->seal);
-  reply.seal.crc32c = object->crc32c;
+  reply.info.object = object.id;
+  reply.info.block_bytes = object.row.block_bytes;
+  reply.layout = object.row.layout(object.id);
+  reply.seal = std::move(object.row.seal);
+  reply.seal.crc32c = object.row.crc32c;
   for (const GroupId group : reply.layout.named_groups()) {
     reply.routes.push_back(cluster.route(group));
   }

@@ -70,6 +70,9 @@ Result<void> Reasons::settle() {
 Result<void> Reasons::end(ObjectId id, ObjectRow row) {
   if (is_small_object(id)) {
     DFS_CHECK(release_bytes(rows_, id, row, for_good_));
+  } else if (is_forwarder(id, row)) {
+    drop(row.slices);
+    return end_object(rows_, id, std::nullopt);
   } else if (!is_index(id)) {
     return end_object(rows_, id, std::move(row));
   } else if (indexes_left_ == 0) {

@@ -42,7 +42,8 @@ Task<Result<void>> Carrier::carry(MoveBatch batch, Gate gate) {
   Rows rows(head_.table);
   DFS_CO_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
   copies_ = moves.size();
-  for (const ObjectMove& move : moves) scope_.spawn(copy_in_background(move, gate));
+  const bool may_rewrite = batch.items.front().named != 0;
+  for (const ObjectMove& move : moves) scope_.spawn(copy_in_background(move, may_rewrite, gate));
   while (copies_ > 0) DFS_AWAIT(copied_.wait());
   DFS_AWAIT(sleep(head_.bus, Duration::zero()));  // not on the stack of the last copy
   DFS_AWAIT_OK(give_up_rest());
@@ -53,6 +54,7 @@ bool Carrier::frees_space(const ObjectMove& move) const {
   Rows rows(head_.table);
   const auto row = rows.require<ObjectRow>(keys::object(move.object));
   if (!row) return false;
+  if (row->seal.compression.is_set() && !head_.cluster.pool(move.pool).compress) return false;
   const auto from = pool_of_object(rows, move.object, *row);
   return from && *from &&
          move_frees_space(head_.cluster.pool(**from), head_.cluster.pool(move.pool));
@@ -62,7 +64,7 @@ bool Carrier::frees_space(const ObjectMove& move) const {
 BeginMoves Carrier::moves_that_fit(const MoveBatch& batch) {
   BeginMoves begin;
   std::map<PoolId, uint64_t> arriving;
-  for (const auto& [move, bytes] : batch.items) {
+  for (const auto& [move, bytes, named] : batch.items) {
     if (!is_small_object(move.object)) {
       const PoolRoom room(head_.cluster, head_.members, head_.cluster.pool(move.pool),
                           frees_space(move));
@@ -106,11 +108,32 @@ Task<Result<void>> Carrier::carry_members(MoveBatch batch, Gate gate) {
   co_return DFS_AWAIT(packs_.copy(std::move(packs), draft, nullptr));
 }
 
-Task<void> Carrier::copy_in_background(ObjectMove move, Gate gate) {
-  const Result<void> copied = DFS_AWAIT(copy(move, std::move(gate)));
+Task<void> Carrier::copy_in_background(ObjectMove move, bool may_rewrite, Gate gate) {
+  Task<Result<void>> flow = may_rewrite ? rewrite_or_copy(move, gate) : copy(move, gate);
+  const Result<void> copied = co_await flow;
   if (!copied) outcome_ = copied;
   --copies_;
   copied_.notify();
+}
+
+Task<Result<void>> Carrier::rewrite_or_copy(ObjectMove move, Gate gate) {
+  const ObjectId id = move.object;
+  Rows rows(head_.table);
+  DFS_CO_VALUE(const ObjectRow row, rows.require<ObjectRow>(keys::object(id)));
+  DFS_CO_VALUE(const bool lacks_format, needs_rewrite(rows, head_.cluster, row, move.pool));
+  if (!lacks_format) co_return DFS_AWAIT(copy(move, gate));
+  DFS_CO_VALUE(const auto from, pool_of_object(rows, id, row));
+  DFS_AWAIT_VALUE(const bool is_rewritten, rewriter_.rewrite(move, frees_space(move), gate));
+  if (is_rewritten) {
+    scope_.spawn(free_soon(
+        [this, id, groups = row.layout(id).all_groups()] { space_.free_blocks(id, groups); }));
+    co_return Result<void>();
+  }
+  const bool is_there = from == move.pool && !has_blocks_outside(head_.cluster, row, move.pool);
+  const NoteIncompressible note{id, is_there};
+  DFS_AWAIT_OK(apply_command(head_, note));
+  if (is_there) co_return Result<void>();
+  co_return DFS_AWAIT(copy(move, gate));
 }
 
 Task<Result<void>> Carrier::copy(ObjectMove move, Gate gate) {
@@ -136,7 +159,7 @@ Task<Result<void>> Carrier::copy(ObjectMove move, Gate gate) {
 Result<SliceList> Carrier::stored_bytes(ObjectId id) {
   const std::string name = "object " + std::to_string(id);
   DFS_VALUE(const auto row, Rows(head_.table).get<ObjectRow>(keys::object(id)));
-  if (!row || row->state != ObjectState::live) return Error{Code::not_found, name + " has died"};
+  if (!row || !row->has_own_bytes()) return Error{Code::not_found, name + " has died"};
   return stored_bytes_of(head_.cluster, grants_, id, *row);
 }
 

@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "actors/monitor/jobs/pack_copier.h"
+#include "actors/monitor/jobs/rewriter.h"
 #include "actors/monitor/leader/space.h"
 #include "actors/monitor/moves/move_queue.h"
 
@@ -19,11 +20,16 @@ Task<Result<void>> pass_job_gate(JobGate* gate, uint64_t bytes);
 class Carrier {
  public:
   // It is awaited before so many bytes move. An error ends the copy.
-  using Gate = std::function<Task<Result<void>>(uint64_t bytes)>;
+  using Gate = Rewriter::Gate;
 
   Carrier(const Leadership& head, PackStore& store, Grants& grants, PackCopier& packs,
-          SpaceKeeper& space)
-      : head_(head), store_(store), grants_(grants), packs_(packs), space_(space) {}
+          Rewriter rewriter, SpaceKeeper& space)
+      : head_(head),
+        store_(store),
+        grants_(grants),
+        packs_(packs),
+        rewriter_(rewriter),
+        space_(space) {}
 
   void stop() { scope_.clear(); }
   // It leaves out what does not fit. One failure does not stop the other objects. Only one batch
@@ -36,7 +42,8 @@ class Carrier {
   bool frees_space(const ObjectMove& move) const;
   BeginMoves moves_that_fit(const MoveBatch& batch);
   Task<Result<void>> carry_members(MoveBatch batch, Gate gate);
-  Task<void> copy_in_background(ObjectMove move, Gate gate);
+  Task<void> copy_in_background(ObjectMove move, bool may_rewrite, Gate gate);
+  Task<Result<void>> rewrite_or_copy(ObjectMove move, Gate gate);
   Task<Result<void>> copy(ObjectMove move, Gate gate);
   Result<SliceList> stored_bytes(ObjectId id);
   Task<void> free_soon(std::function<void()> free);
@@ -45,6 +52,7 @@ class Carrier {
   PackStore& store_;
   Grants& grants_;
   PackCopier& packs_;
+  const Rewriter rewriter_;
   SpaceKeeper& space_;
   size_t copies_ = 0;  // under way
   Result<void> outcome_;

@@ -28,7 +28,9 @@ LeaderJobs::LeaderJobs(const World& world)
       copier_(world.head, world.store, world.grants, world.pool_keys, world.uploads),
       packer_(world.head, copier_, world.pool_keys),
       repacker_(world.head, copier_),
-      carrier_(world.head, world.store, world.grants, copier_, world.space),
+      carrier_(world.head, world.store, world.grants, copier_,
+               {world.head, world.store, world.grants, world.pool_keys, world.uploads},
+               world.space),
       mover_(world.head, world.growth, carrier_) {}
 
 void LeaderJobs::begin_work(bool is_rehearsal) {

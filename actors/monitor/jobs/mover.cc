@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/content/forwarders.h"
 #include "actors/monitor/jobs/lifecycles.h"
 #include "actors/monitor/jobs/proposal.h"
 
@@ -16,11 +17,23 @@ constexpr size_t kMoveTroubleBytesMax = 512;
 // Where an object is after its batch.
 enum class Arrival { arrived, died, stayed };
 
-Result<Arrival> arrival_of(Rows& rows, const ObjectMove& move) {
-  DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(move.object)));
+Result<Arrival> arrival_of(Rows& rows, const ClusterView& cluster, const MoveBatch::Item& item) {
+  DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(item.named)));
   if (!row || row->state != ObjectState::live) return Arrival::died;
-  DFS_VALUE(const auto pool, pool_of_object(rows, move.object, *row));
-  return pool == move.pool ? Arrival::arrived : Arrival::stayed;
+  DFS_VALUE(const NumberedObject object, follow_forwarder(rows, item.named));
+  DFS_VALUE(const auto pool, pool_of_object(rows, object.id, object.row));
+  DFS_VALUE(const bool lacks_format, needs_rewrite(rows, cluster, object.row, item.move.pool));
+  return pool == item.move.pool && !lacks_format ? Arrival::arrived : Arrival::stayed;
+}
+
+// It changes when a pool gets another format.
+uint64_t stamp_of_formats(const ClusterView& cluster) {
+  uint64_t stamp = 0;
+  for (const PoolView& pool : cluster.map().pools) {
+    if (!pool.frames || !cluster.serves_frames()) continue;
+    stamp = (stamp + 2 * uint64_t{pool.id} + (pool.compress ? 2 : 1)) * 0x9e3779b97f4a7c15ull;
+  }
+  return stamp;
 }
 
 }  // namespace
@@ -106,14 +119,15 @@ Mover::Pass* Mover::pass_of_order(JobLane lane) {
   return &pass->second;
 }
 
-// Null if no rule can act now. A change of the rules ends the pass, and begins the next one.
+// Null if no rule can act now. A change of rules or formats ends the pass, and begins the next one.
 Result<Mover::Pass*> Mover::pass_of_rules() {
   Rows rows(head_.table);
   DFS_VALUE(const auto rules, rows_with_prefix<MoveRuleRow>(rows, keys::kMoveRules));
-  LogIndex seen = 0;
+  LogIndex seen = stamp_of_formats(head_.cluster);
   for (const MoveRuleRow& row : rules) seen += row.since;
-  const bool can_act = !head_.replica.doubts_time() && head_.cluster.map().pools.size() > 1 &&
-                       head_.replica.level() >= kCodesLevel;
+  const bool has_target = head_.cluster.map().pools.size() > 1 || !rules.empty();
+  const bool can_act =
+      !head_.replica.doubts_time() && has_target && head_.replica.level() >= kCodesLevel;
   if (std::exchange(rules_seen_, seen) != seen || !can_act) {
     passes_.erase(kRules);
     settled_ = {};
@@ -170,7 +184,7 @@ Task<JobStep> Mover::carry(Pass* pass, MoveBatch batch, JobGate* gate) {
   Rows rows(head_.table);
   JobStep done{true};
   for (const MoveBatch::Item& item : batch.items) {
-    const Result<Arrival> arrival = arrival_of(rows, item.move);
+    const Result<Arrival> arrival = arrival_of(rows, head_.cluster, item);
     if (!arrival || *arrival == Arrival::stayed) {
       done.outcome =
           carried ? Error{Code::conflict,

@@ -3,6 +3,7 @@
 
 #include "actors/monitor/leader/uploads.h"
 #include "actors/monitor/moves/operations.h"
+#include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/rows/settled_rows.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/mounts.h"
@@ -52,7 +53,8 @@ class Judge {
 // certain about it.
 BlockVerdict verdict_of(const ClusterView& cluster, const ObjectRow& object,
                         const BlockName& block) {
-  if (object.state == ObjectState::dead) return {Verdict::dead, 0};
+  if (object.state == ObjectState::dead || is_forwarder(block.object, object))
+    return {Verdict::dead, 0};
   const bool inside = object.block_bytes != 0 && !object.groups.empty() &&
                       block.index <= (std::max<uint64_t>(object.size, 1) - 1) / object.block_bytes;
   if (!inside) return {Verdict::pending, 0};

@@ -1,6 +1,7 @@
-// An object keeps its number when it moves. Only its layout changes.
+// An object keeps its number when it moves. It gets another layout, or a successor.
 #include <algorithm>
 
+#include "actors/monitor/content/forwarders.h"
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/replacement.h"
@@ -31,14 +32,24 @@ Result<std::set<PoolId>> pools_of_layout(Rows& rows, const Layout& layout) {
 }
 
 // Only the blocks of a move that is under way were safe from deletion.
-Result<void> end_move_under_way(VersionedRows& rows, const Layout& layout) {
+Result<void> end_move_under_way(VersionedRows& rows, ObjectId id, const Layout& layout) {
   DFS_VALUE(const std::set<PoolId> pools, pools_of_layout(rows, layout));
   DFS_VALUE(std::vector<ObjectMove> moves, moves_under_way(rows));
-  if (pools.size() != 1 || std::erase(moves, ObjectMove{layout.object, *pools.begin()}) == 0) {
-    return move_refused(Code::conflict, layout.object, "no move to that pool is under way");
+  if (pools.size() != 1 || std::erase(moves, ObjectMove{id, *pools.begin()}) == 0) {
+    return move_refused(Code::conflict, id, "no move to that pool is under way");
   }
   rows.put(keys::kMoving, MovingRow{std::move(moves)});
   return {};
+}
+
+CommitFile upload_of_move(const StoredObject& stored, uint64_t size) {
+  CommitFile upload;
+  upload.path = "object " + std::to_string(stored.layout.object);
+  upload.size = size;
+  upload.layout = stored.layout;
+  upload.writes = stored.writes;
+  upload.copies = stored.copies;
+  return upload;
 }
 
 }  // namespace
@@ -49,7 +60,7 @@ Result<Done> begin_moves(VersionedRows& rows, const BeginMoves& command) {
   for (const ObjectMove& move : command.moves) {
     const std::string key = keys::object(move.object);
     DFS_VALUE(auto row, rows.get<ObjectRow>(key));
-    if (!row || row->state != ObjectState::live || row->pack != 0) continue;
+    if (!row || !row->has_own_bytes() || row->pack != 0) continue;
     if (row->absence != Absence::none) continue;
     if (is_small_object(move.object)) {
       mark_moved(rows, *row, row->pool);
@@ -85,20 +96,15 @@ Result<Done> finish_move(VersionedRows& rows, const FinishMove& command) {
   const ObjectId id = layout.object;
   if (const char* why = layout.invalid()) return move_refused(Code::invalid, id, why);
   DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(id)));
-  if (!row || row->state != ObjectState::live) {
+  if (!row || !row->has_own_bytes()) {
     return move_refused(Code::not_found, id, "it has died");
   }
   if (command.size != row->size || command.crc32c != row->crc32c ||
       layout.block_bytes != row->block_bytes) {
     return move_refused(Code::corrupt, id, "the copy has other bytes; dfsctl fsck names the file");
   }
-  DFS_CHECK(end_move_under_way(rows, layout));
-  CommitFile upload;
-  upload.path = "object " + std::to_string(id);
-  upload.size = command.size;
-  upload.layout = layout;
-  upload.writes = command.stored.writes;
-  upload.copies = command.stored.copies;
+  DFS_CHECK(end_move_under_way(rows, id, layout));
+  CommitFile upload = upload_of_move(command.stored, command.size);
   DFS_VALUE(const std::set<PoolId> former, pools_of_layout(rows, row->layout(id)));
   DFS_VALUE(const std::set<PoolId> target, pools_of_layout(rows, layout));
   // A move within the pool is nobody's choice, and brings no plain bytes into an encrypted pool.
@@ -116,6 +122,42 @@ Result<Done> finish_move(VersionedRows& rows, const FinishMove& command) {
   row->overrides = layout.overrides;
   row->code = layout.code;
   rows.put(keys::object(id), std::move(*row));
+  return Done{};
+}
+
+// Only the row of a plain object has the checksum of its content. The leader checks the others.
+Result<Done> finish_rewrite(VersionedRows& rows, const FinishRewrite& command) {
+  const ObjectId id = command.object;
+  const StoredObject& stored = command.stored;
+  if (const char* why = stored.layout.invalid()) return move_refused(Code::invalid, id, why);
+  if (const char* why = stored.seal.invalid()) return move_refused(Code::invalid, id, why);
+  DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(id)));
+  if (!row || !row->has_own_bytes()) return move_refused(Code::not_found, id, "it has died");
+  if (command.size != content_size_of(*row) ||
+      (!row->seal.changes_bytes() && command.crc32c != row->crc32c)) {
+    return move_refused(Code::corrupt, id, "the copy has other bytes; dfsctl fsck names the file");
+  }
+  DFS_CHECK(end_move_under_way(rows, id, stored.layout));
+  CommitFile successor = upload_of_move(stored, command.size);
+  successor.crc32c = command.crc32c;
+  successor.seal = stored.seal;
+  DFS_VALUE(successor, with_all_copies(rows, std::move(successor), Replacement::move));
+  DFS_CHECK(accept_object(rows, successor, 0));
+  DFS_CHECK(
+      forward_object(rows, row->stands_for != 0 ? row->stands_for : id, stored.layout.object));
+  if (command.incompressible) return note_incompressible(rows, {stored.layout.object});
+  return Done{};
+}
+
+Result<Done> note_incompressible(VersionedRows& rows, const NoteIncompressible& command) {
+  DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(command.object)));
+  if (!row || !row->has_own_bytes()) return Done{};
+  row->incompressible = true;
+  rows.put(keys::object(command.object), std::move(*row));
+  if (!command.ends_move) return Done{};
+  DFS_VALUE(std::vector<ObjectMove> moves, moves_under_way(rows));
+  std::erase_if(moves, [&](const ObjectMove& move) { return move.object == command.object; });
+  rows.put(keys::kMoving, MovingRow{std::move(moves)});
   return Done{};
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/content/forwarders.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "messages/crypto/customer_key.h"
 
@@ -32,7 +33,8 @@ Result<bool> encryption_fits(Rows& rows, ObjectId id, const ObjectRow& row, cons
   return encrypted ? to.encrypted : !from.encrypted && !to.encrypted;
 }
 
-// A pool that changed during an upload can leave some blocks elsewhere.
+}  // namespace
+
 bool has_blocks_outside(const ClusterView& cluster, const ObjectRow& row, PoolId pool) {
   return std::ranges::any_of(row.overrides, [&](const Override& each) {
     const GroupView* const group = cluster.group(each.group);
@@ -40,7 +42,20 @@ bool has_blocks_outside(const ClusterView& cluster, const ObjectRow& row, PoolId
   });
 }
 
-}  // namespace
+// The heads cannot read what a customer's key encrypts.
+Result<bool> needs_rewrite(Rows& rows, const ClusterView& cluster, const ObjectRow& row,
+                           PoolId pool) {
+  const PoolView& to = cluster.pool(pool);
+  if (to.frames && !cluster.serves_frames()) return false;
+  if (row.pack != 0) {
+    DFS_VALUE(const PackRow pack, rows.require<PackRow>(keys::pack(row.pack)));
+    return !has_format_of(to, pack, row);
+  }
+  const Seal& seal = row.seal;
+  if (row.groups.empty() || row.size == 0 || has_customer_key(seal)) return false;
+  if (seal.cipher != Cipher::none && seal.framed != to.frames) return true;
+  return seal.compression.is_set() ? !to.compress : to.compress && !row.incompressible;
+}
 
 void MoveQueue::add(std::vector<ColdFile> files) {
   for (ColdFile& file : files) files_.push_back(std::move(file));
@@ -75,25 +90,31 @@ Result<bool> MoveQueue::examine_first(Rows& rows, const ClusterView& cluster, si
                       });
 }
 
-Result<void> MoveQueue::examine_object(Rows& rows, const ClusterView& cluster, ObjectId id) {
+Result<void> MoveQueue::examine_object(Rows& rows, const ClusterView& cluster, ObjectId named) {
   const ColdFile& file = files_.front();
   const PoolView* const to = cluster.pool_named(file.pool.empty() ? kDefaultPool : file.pool);
-  DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(id)));
+  DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(named)));
   if (to == nullptr || !row || row->state != ObjectState::live) return {};
+  const ObjectId id = is_forwarder(named, *row) ? row->slices.front().object : named;
+  if (id != named) {
+    DFS_VALUE(*row, rows.require<ObjectRow>(keys::object(id)));
+  }
   if (row->absence == Absence::lost) return {};
   DFS_VALUE(const auto pool, pool_of_object(rows, id, *row));
-  if (!pool || (*pool == to->id && !has_blocks_outside(cluster, *row, to->id))) return {};
+  const bool is_there = pool == to->id && !has_blocks_outside(cluster, *row, to->id);
+  DFS_VALUE(const bool rewrites, needs_rewrite(rows, cluster, *row, to->id));
+  if (!pool || (is_there && !rewrites)) return {};
   const PoolView& from = cluster.pool(*pool);
   if (std::ranges::count(file.colder, from.name) > 0) return {};
-  if (for_rules_ && std::ranges::count(row->left, to->id) > 0) return {};
+  if (for_rules_ && !is_there && std::ranges::count(row->left, to->id) > 0) return {};
   DFS_VALUE(const bool fits, encryption_fits(rows, id, *row, from, *to));
   const auto is_it = [&](const MoveBatch::Item& item) { return item.move.object == id; };
   if (!fits) {
-    refused_ = true;
+    refused_ = refused_ || !is_there;
   } else if (row->pack != 0) {
     members_ += packs_[{to->id, row->pack}].emplace(id, row->size).second ? 1 : 0;
   } else if (std::ranges::none_of(objects_, is_it)) {
-    objects_.push_back({{id, to->id}, row->size});
+    objects_.push_back({{id, to->id}, rewrites ? content_size_of(*row) : row->size, named});
   }
   return {};
 }
@@ -125,7 +146,7 @@ MoveBatch MoveQueue::take_members() {
       const auto [id, size] = *members.begin();
       bytes += size + kTagBytes;
       if (bytes > kPackBytes || batch.items.size() == kPackMembersMax) return batch;
-      batch.items.push_back({{id, pool}, size});
+      batch.items.push_back({{id, pool}, size, id});
     }
     packs_.erase(packs_.begin());
   }

@@ -14,10 +14,17 @@ struct MoveBatch {
   struct Item {
     ObjectMove move;
     uint64_t bytes = 0;
+    ObjectId named = 0;  // as files name the object; 0: it keeps its format
   };
   std::vector<Item> items = {};
   bool of_members = false;  // then all go to one pool, and they fit into one pack
 };
+
+// Whether a move into this pool must give the object another format.
+Result<bool> needs_rewrite(Rows& rows, const ClusterView& cluster, const ObjectRow& row,
+                           PoolId pool);
+// A pool that changed during an upload can leave some blocks elsewhere.
+bool has_blocks_outside(const ClusterView& cluster, const ObjectRow& row, PoolId pool);
 
 class MoveQueue {
  public:
@@ -44,7 +51,7 @@ class MoveQueue {
   using Sizes = std::map<ObjectId, uint64_t>;
 
   Result<bool> examine_first(Rows& rows, const ClusterView& cluster, size_t& slices);
-  Result<void> examine_object(Rows& rows, const ClusterView& cluster, ObjectId id);
+  Result<void> examine_object(Rows& rows, const ClusterView& cluster, ObjectId named);
   MoveBatch take_objects();
   MoveBatch take_members();
 

@@ -18,6 +18,8 @@ Result<MoveAccepted> set_move_rule(VersionedRows& rows, const SetMoveRule& reque
 Result<Done> note_move(VersionedRows& rows, const NoteMove& command);
 Result<Done> begin_moves(VersionedRows& rows, const BeginMoves& command);
 Result<Done> finish_move(VersionedRows& rows, const FinishMove& command);
+Result<Done> finish_rewrite(VersionedRows& rows, const FinishRewrite& command);
+Result<Done> note_incompressible(VersionedRows& rows, const NoteIncompressible& command);
 Result<PoolRetired> retire_pool(VersionedRows& rows, const RetirePool& request);
 
 // Questions.

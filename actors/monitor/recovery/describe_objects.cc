@@ -18,10 +18,10 @@ Result<std::optional<ObjectFacts>> facts_of(Rows& rows, const ClusterView& clust
   DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(id)));
   if (!row || row->state != ObjectState::live) return none;
   ObjectFacts facts{id, row->size, row->crc32c};
+  if (!is_index(id)) facts.proof = proof_of_member(secret, id);
   if (is_small_object(id)) {
     facts.pack = row->pack;
-    facts.proof = proof_of_member(secret, id);
-  } else if (is_index(id)) {
+  } else if (is_index(id) || is_forwarder(id, *row)) {
     const std::set<ObjectId> parts = objects_in(row->slices);
     facts.parts.assign(parts.begin(), parts.end());
   } else {

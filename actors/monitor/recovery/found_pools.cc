@@ -115,6 +115,10 @@ Result<PoolRow> FoundPools::pool_named(const std::string& name, const FoundGroup
   if (!found.code.is_set()) pool.replicas = std::min<uint32_t>(found.pool.replicas, kReplicasMax);
   pool.min_copies = std::min(found.pool.min_copies, pool.replicas);
   pool.disk_class = found.pool.disk_class;
+  if (rows_.level() >= kFencingLevel) {
+    pool.frames = found.pool.frames || found.pool.compress;
+    pool.compress = found.pool.compress;
+  }
   if (found.pool.encrypted && request_.kept.id != 0 && !std::exchange(has_used_key_, true)) {
     pool.key = request_.kept.id;
     add_pool_key(rows_, request_.kept, pool.id);

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/content/forwarders.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/recovery/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -106,10 +107,14 @@ Result<FoundBytes> take_object(VersionedRows& rows, const FoundFile& found, Ino 
   object.size = found.size;
   object.crc32c = found.crc32c;
   if (encrypted) object.seal = {found.seal.cipher, found.seal.key, 0};
-  if (rows.level() >= kFencingLevel) object.seal.made_for = found.seal.made_for;
+  if (rows.level() >= kFencingLevel) {
+    object.seal.made_for = found.seal.made_for;
+    object.seal.framed = found.seal.framed;
+    object.seal.compression = found.seal.compression;
+  }
+  const uint64_t size = content_size_of(object);
   object.created_ms = found.written_ms;
   DFS_CHECK(add_object(rows, found.layout, std::move(object)));
-  const uint64_t size = encrypted ? content_bytes(found.size) : found.size;
   return FoundBytes{{found.file_offset, size, found.layout.object, 0}, encrypted};
 }
 
@@ -136,7 +141,7 @@ Result<FoundBytes> take_found(VersionedRows& rows, const FoundFile& found, Ino i
 Result<void> add_file_at(VersionedRows& rows, const FoundFile& found, const Spot& spot) {
   DFS_VALUE(const Ino ino, next_ino(rows));
   DFS_VALUE(const FoundBytes bytes, take_found(rows, found, ino));
-  const bool is_sealed = found.seal.cipher != Cipher::none;
+  const bool is_sealed = found.seal.changes_bytes();
   InodeRow inode;
   inode.type = FileType::file;
   inode.mode = found.mode;
@@ -218,6 +223,11 @@ Result<ImportFilesReply> import_files(VersionedRows& rows, const ImportFiles& re
     if (taker != Ino{0}) continue;
     DFS_CHECK(check_imported_groups(rows, found.layout));
     cluster->next_object = std::max(cluster->next_object, id + 1);
+    if (found.stands_for != 0 && found.member == 0 && rows.level() >= kFencingLevel) {
+      DFS_CHECK(take_object(rows, found, 0));
+      DFS_CHECK(forward_object(rows, found.stands_for, id));
+      continue;
+    }
     DFS_VALUE(const std::optional<Ino> first, taker_of(rows, found.onto, found.onto_member));
     if (first.value_or(0) != 0) {
       DFS_CHECK(add_piece(rows, found, *first));

@@ -14,7 +14,7 @@ constexpr size_t kObjectsAtOnce = 8;
 // A rebuild joins the pieces of a file by its inode number. Without one, it must not place them.
 PackEntry entry_for(const PointObject& object, const Slice& slice, PackEntry file) {
   uint64_t size = object.row.size != 0 ? object.row.size : object.bytes.size();
-  if (object.row.seal.cipher != Cipher::none) size = content_bytes(size);
+  size = object.row.seal.content_size(size);
   if (slice.length == size && slice.length == file.length) {
     file.ino = 0;
   } else {

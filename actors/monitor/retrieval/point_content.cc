@@ -1,5 +1,6 @@
 #include "actors/monitor/retrieval/point_content.h"
 
+#include "actors/monitor/content/forwarders.h"
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/secrets/pool_keys.h"
@@ -36,9 +37,13 @@ Result<std::vector<PointObject>> PointPools::describe(Table& point,
     PointObject& object = all.emplace_back(PointObject{id});
     DFS_VALUE(object.row, rows.require<ObjectRow>(keys::object(id)));
     if (is_index(id)) continue;
+    if (is_forwarder(id, object.row)) {
+      object.forwarder = object.row;
+      DFS_VALUE(object.row, rows.require<ObjectRow>(keys::object(object.id_of_row())));
+    }
     DFS_VALUE(const auto pool, pool_of_object(rows, id, object.row));
     if (pool) object.pool = cluster_.pool(*pool).name;
-    const ObjectId stored = is_small_object(id) ? object.row.pack : id;
+    const ObjectId stored = is_small_object(id) ? object.row.pack : object.id_of_row();
     if (stored == 0) {
       DFS_VALUE(object.bytes, rows.require<SmallBytesRow>(keys::small_bytes(id)));
       continue;
@@ -65,6 +70,13 @@ Result<bool> is_still_here(Rows& present, const PointObject& object, bool is_own
   const ObjectRow& former = object.row;
   DFS_VALUE(const auto row, present.get<ObjectRow>(keys::object(object.id)));
   if (!row || row->state != ObjectState::live || row->absence == Absence::lost) return false;
+  if (row->stands_for != 0) return false;  // no file may name a successor
+  if (object.forwarder || is_forwarder(object.id, *row)) {
+    const ObjectRow& named = object.forwarder ? *object.forwarder : former;
+    DFS_VALUE(const NumberedObject stored, follow_forwarder(present, object.id));
+    return stored.row.absence != Absence::lost && content_size_of(*row) == content_size_of(named) &&
+           row->crc32c == named.crc32c && row->created_ms == named.created_ms;
+  }
   if (!is_small_object(object.id)) {
     return std::tie(row->size, row->crc32c, row->created_ms, row->seal) ==
            std::tie(former.size, former.crc32c, former.created_ms, former.seal);

@@ -13,13 +13,15 @@ namespace dfs::retrieval {
 
 struct PointObject {
   ObjectId id = 0;
-  ObjectRow row = {};
+  ObjectRow row = {};        // for a forwarder, that of its successor
   std::string pool = {};     // empty: it has none
   SmallBytesRow bytes = {};  // of a small object on the heads
   // These are of the object with the blocks. For a member, that is its pack.
   std::optional<SavedRow> saved = {};
   Blob pack_key = {};
+  std::optional<ObjectRow> forwarder = {};
 
+  ObjectId id_of_row() const { return forwarder ? forwarder->slices.front().object : id; }
   bool is_encrypted() const { return has_pool_key() || row.seal.cipher != Cipher::none; }
   bool has_pool_key() const;
 };

@@ -21,17 +21,19 @@ struct Resealing {
   std::shared_ptr<const PartCipher> next;
 
   Result<std::string> run(PartPlace place, const std::string& stored) const {
-    std::string part = former ? stored : stored + std::string(kTagBytes, '\0');
+    const size_t size = former ? content_bytes(stored.size(), former->unit()) : stored.size();
+    std::string part = stored;
+    part.resize(sealed_bytes(size, next->unit()));
     auto* const out = reinterpret_cast<uint8_t*>(part.data());
     const auto* const in = reinterpret_cast<const uint8_t*>(stored.data());
     if (former && !former->open(place, in, stored.size(), out)) return other_bytes();
-    next->seal(place, out, part.size() - kTagBytes);
+    next->seal(place, out, size);
     return part;
   }
 };
 
 // Encryption binds the number of an object. So the new one gets a new key, and its parts are
-// encrypted anew. Only content with a customer's key stays as it is.
+// encrypted anew. Only content with a customer's key stays as it is. Frames and compression stay.
 class ObjectFetch {
  public:
   ObjectFetch(const RetrievalContext& context, const PointObject& object, RetrievedObject wanted)
@@ -39,7 +41,7 @@ class ObjectFetch {
         object_(object),
         wanted_(std::move(wanted)),
         pool_(context.head.cluster.pool_or_default(wanted_.pool)),
-        source_(context, object.id, object.saved.value_or(SavedRow())) {}
+        source_(context, object.id_of_row(), object.saved.value_or(SavedRow())) {}
 
   Task<Result<void>> run() {
     DFS_CO_CHECK(check_pool_room(context_.head, pool_.name, object_.row.size));
@@ -60,9 +62,7 @@ class ObjectFetch {
   }
 
  private:
-  uint64_t content_size() const {
-    return object_.is_encrypted() ? content_bytes(object_.row.size) : object_.row.size;
-  }
+  uint64_t content_size() const { return object_.row.seal.content_size(object_.row.size); }
 
   Result<void> choose_seal(ObjectId id) {
     const Seal& former = object_.row.seal;
@@ -71,24 +71,27 @@ class ObjectFetch {
       seal_.made_for = former.bound_to(object_.id);
       return {};
     }
+    seal_.compression = former.compression;
     if (!object_.is_encrypted() && !pool_.encrypted) return {};
+    seal_.framed = object_.is_encrypted() ? former.framed : pool_.frames;
     if (object_.is_encrypted()) {
       DFS_VALUE(const std::string key,
-                context_.pools->open(object_key_purpose(object_.id), former.key.bytes));
-      ciphers_.former = std::make_shared<PartCipher>(former.cipher, key, object_.id);
+                context_.pools->open(object_key_purpose(object_.id_of_row()), former.key.bytes));
+      ciphers_.former =
+          std::make_shared<PartCipher>(former.cipher, key, object_.id_of_row(), former.framed);
     }
     PlanFile plan;
     plan.encrypts = true;
     plan.key.bytes = context_.head.settings.random_bytes(kKeyBytes);
     seal_.cipher = PartCipher::choice();
     DFS_VALUE(seal_.key, context_.pool_keys.wrap_key(plan, pool_, id));
-    ciphers_.next = std::make_shared<PartCipher>(seal_.cipher, plan.key.bytes, id);
+    ciphers_.next = std::make_shared<PartCipher>(seal_.cipher, plan.key.bytes, id, seal_.framed);
     return {};
   }
 
   ObjectLabel label(ObjectId id) const {
     const PackEntry& file = wanted_.entry;
-    FileHint hint{.size = ciphers_.next ? sealed_bytes(content_size()) : object_.row.size,
+    FileHint hint{.size = seal_.stored_size(content_size()),
                   .block_bytes = object_.row.block_bytes,
                   .mode = file.mode,
                   .written_ms = file.written_ms,
@@ -121,7 +124,7 @@ class ObjectFetch {
   }
 
   FileRange source_of(uint64_t part) const {
-    const uint64_t step = ciphers_.former ? kPartBytes : kSealedPartBytes;
+    const uint64_t step = ciphers_.former ? kPartBytes : seal_.decrypted_size(kPartBytes);
     return {part * step, std::min(step, object_.row.size - part * step)};
   }
 
@@ -146,7 +149,7 @@ class ObjectFetch {
     upload.grant = {};
     upload.size = content_size();
     upload.seal = seal_;
-    if (seal_.cipher != Cipher::none) upload.seal.crc32c = upload.crc32c;
+    if (seal_.changes_bytes()) upload.seal.crc32c = upload.crc32c;
     KeepRetrieved command{context_.number};
     command.objects.emplace_back(wanted_).uploads.push_back(std::move(upload));
     co_return DFS_AWAIT(apply_command(context_.head, std::move(command)));

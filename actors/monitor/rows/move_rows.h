@@ -51,6 +51,21 @@ struct FinishMove {
   uint32_t crc32c = 0;
   DFS_MESSAGE(FinishMove, stored, size, crc32c)
 };
+// The leader has stored the content of `object` in a new object, which has another format.
+struct FinishRewrite {
+  ObjectId object = 0;
+  StoredObject stored = {};
+  uint64_t size = 0;  // these two of the content
+  uint32_t crc32c = 0;
+  bool incompressible = false;
+  DFS_NUMBERED_MESSAGE(FinishRewrite, 1070, object, stored, size, crc32c, incompressible)
+};
+// No move needs to try this object again.
+struct NoteIncompressible {
+  ObjectId object = 0;
+  bool ends_move = false;
+  DFS_NUMBERED_MESSAGE(NoteIncompressible, 1071, object, ends_move)
+};
 // Adds progress to an order that is still open.
 struct NoteMove {
   MoveOrder progress;

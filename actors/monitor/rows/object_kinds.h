@@ -16,6 +16,10 @@ constexpr bool is_small_object(ObjectId id) {
 constexpr bool is_index(ObjectId id) {
   return (id & kIndexBit) != 0;
 }
+// An upload whose content a move has put into another object (content/forwarders.h).
+inline bool is_forwarder(ObjectId id, const ObjectRow& row) {
+  return !is_index(id) && !row.slices.empty();
+}
 
 // The bytes that are in no hole.
 inline uint64_t data_bytes(const std::vector<Slice>& slices) {

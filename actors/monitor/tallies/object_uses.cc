@@ -46,6 +46,9 @@ Result<void> ObjectUses::store() {
     row->uses = static_cast<uint64_t>(std::max<int64_t>(uses, 0));
     if (is_index(id)) {
       pass_on(id, *row);
+    } else if (is_forwarder(id, *row)) {
+      const bool is_used = row->uses > 0;
+      if (std::exchange(row->passes_on, is_used) != is_used) add(row->slices, is_used ? 1 : -1);
     } else {
       DFS_CHECK(note_use_of_bytes(id, *row));
     }

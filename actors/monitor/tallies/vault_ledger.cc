@@ -29,7 +29,7 @@ Result<std::vector<ChangedObject>> changed_objects(const PendingRows& rows) {
     if (!value) return std::nullopt;
     Result<ObjectRow> row = decode<ObjectRow>(*value);
     if (!row) decoded = row.error();
-    if (!row || row->state != ObjectState::live) return std::nullopt;
+    if (!row || !row->has_own_bytes()) return std::nullopt;
     return std::move(*row);
   };
   rows.visit_changes(keys::kObject, [&](auto& key, auto& before, auto& now) {
@@ -126,7 +126,8 @@ Result<void> VaultLedger::follow(ObjectId id, const ObjectRow* before, const Obj
   if (now != nullptr) count(*now, 1);
   if (vault_.role != VaultRole::writer) return {};
   if (now == nullptr) return before != nullptr ? bury(id, rows_.index()) : Result<void>();
-  if (before == nullptr) return judge(id, *now, false);
+  // Older snapshots may have the content of a successor.
+  if (before == nullptr) return judge(id, *now, now->stands_for != 0);
   if (before->groups != now->groups) {
     DFS_VALUE(const bool was_out, is_left_out(*before));
     return judge(id, *now, was_out);

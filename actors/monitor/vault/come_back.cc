@@ -44,7 +44,7 @@ Result<void> settle_earlier_objects(VersionedRows& rows, ObjectId next) {
 
 Result<void> set_absence(VersionedRows& rows, ObjectId id, Absence from, Absence to) {
   DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(id)));
-  if (!row || row->state != ObjectState::live || row->absence != from) return {};
+  if (!row || !row->has_own_bytes() || row->absence != from) return {};
   row->absence = to;
   rows.put(keys::object(id), std::move(*row));
   return {};

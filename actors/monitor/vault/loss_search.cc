@@ -18,7 +18,7 @@ Result<std::optional<ObjectRow>> healable_object(Table& table, ObjectId id) {
   Rows rows(table);
   DFS_VALUE(const auto saved, rows.get<SavedRow>(keys::saved(id)));
   DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(id)));
-  const bool is_home = row && row->state == ObjectState::live && row->absence == Absence::none;
+  const bool is_home = row && row->has_own_bytes() && row->absence == Absence::none;
   if (!is_home || !saved || (!saved->is_whole() && saved->mend_until == 0)) row.reset();
   return row;
 }

@@ -136,7 +136,7 @@ Result<Done> walk_for_vault(VersionedRows& rows, const WalkForVault& command) {
     VaultLedger ledger(rows, vault);
     for (const auto& [id, value] : page) {
       DFS_VALUE(const ObjectRow object, decode<ObjectRow>(value));
-      if (object.state == ObjectState::live) DFS_CHECK(ledger.judge(id, object, true));
+      if (object.has_own_bytes()) DFS_CHECK(ledger.judge(id, object, true));
     }
     vault.walk_from = page.empty() || page.size() < command.limit ? 0 : page.back().first + 1;
     vault.revised = rows.index();

@@ -62,7 +62,7 @@ Result<ObjectId> ObjectCheck::next_row(ObjectId from) {
 
 Result<std::optional<ObjectRow>> ObjectCheck::live_object(ObjectId id) {
   DFS_VALUE(auto row, Rows(head_.table).get<ObjectRow>(keys::object(id)));
-  if (row && row->state != ObjectState::live) row.reset();
+  if (row && !row->has_own_bytes()) row.reset();
   return row;
 }
 

@@ -106,11 +106,11 @@ Task<Result<void>> ObjectSender::send_chunk(const OpenVault* open, Sending* obje
   co_return Result<void>();
 }
 
-// The row of a dead object still has its layout.
+// The row of a dead object still has its layout. That of a forwarder has none.
 Task<Result<std::vector<Payload>>> ObjectSender::read_chunk(ObjectId id, FileRange range,
                                                             std::string* label) {
   DFS_CO_VALUE(const auto row, Rows(head_.table).get<ObjectRow>(keys::object(id)));
-  if (!row) co_return Error{Code::not_found, "it has died"};
+  if (!row || row->groups.empty()) co_return Error{Code::not_found, "it has died"};
   const SliceList object = stored_bytes_of(head_.cluster, grants_, id, *row);
   DFS_AWAIT_VALUE(std::vector<Payload> bytes, nodes_.read(object, range));
   if (range.offset != 0) co_return bytes;
@@ -143,7 +143,7 @@ Result<void> ObjectSender::sum_up(Sending& object, Pass& pass, NoteSent& note) {
   if (range.until != range.from) note.sent.push_back(range);
   if (!object.unreadable) return {};
   const std::string name = "object " + std::to_string(object.id);
-  if (!now || now->state != ObjectState::live) return Error{Code::expired, name + " has died"};
+  if (!now || !now->has_own_bytes()) return Error{Code::expired, name + " has died"};
   pass.unreadable += object.is_passed ? 1 : 0;
   pass.trouble =
       name + " cannot be read: " + object.unreadable->text + "; dfsctl fsck names its files";

@@ -45,7 +45,7 @@ Result<void> mark_all_away(Table& table, const Impose& impose) {
     MarkAway command;
     for (const auto& [key, value] : page) {
       DFS_VALUE(const ObjectRow row, decode<ObjectRow>(value));
-      if (row.state == ObjectState::live) command.objects.push_back(read_u64(key, 1));
+      if (row.has_own_bytes()) command.objects.push_back(read_u64(key, 1));
     }
     return command.objects.empty() ? Result<void>() : impose(command);
   };

@@ -37,7 +37,7 @@ Result<SelfRehearsal::RowPage> SelfRehearsal::read_page(Table& table, const std:
   for (const ObjectId id : ids) {
     DFS_VALUE(const SavedRow saved, rows.require<SavedRow>(keys::saved(id)));
     DFS_VALUE(const auto object, rows.get<ObjectRow>(keys::object(id)));
-    if (!object || object->state != ObjectState::live || object->absence == Absence::lost) continue;
+    if (!object || !object->has_own_bytes() || object->absence == Absence::lost) continue;
     if (saved.is_whole() || (point.unreadable == 0 && saved.is_due_at(point.at.index)))
       page.needed.push_back({id, saved, object->crc32c});
   }

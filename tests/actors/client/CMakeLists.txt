@@ -29,6 +29,7 @@ dfs_test_suite(client
   transfers/put_room_test.cc
   transfers/put_test.cc
   transfers/range_test.cc
+  transfers/compressed_test.cc
   transfers/resume_test.cc
   transfers/slow_lines_test.cc
   transfers/spare_plan_test.cc

@@ -150,6 +150,7 @@ class FakeCluster {
   uint32_t opens = 0;
   uint32_t resolves = 0;
   bool encrypted = false;  // the pool
+  bool compresses = false;
   size_t parts_in_flight = 0;
   size_t parts_in_flight_max = 0;
   std::map<uint32_t, size_t> block_in_flight_max;  // by block index
@@ -328,6 +329,7 @@ class FakeCluster {
       reply.replicas = cluster.replicas_;
       reply.min_copies = cluster.min_copies;
       reply.lease_ms = cluster.lease_ms;
+      reply.compress = reply.frames = cluster.compresses;
       if (cluster.encrypted && plan.object == 0) {
         reply.wrapped_key.bytes =
             wrap(cluster.pool_key, object_key_purpose(reply.object), plan.key.bytes, secure_random);
@@ -380,10 +382,10 @@ class FakeCluster {
       file.info.version = cluster.files[commit.path].info.version + 1;
       file.content = commit.content;
       file.layout = commit.layout;
+      file.seal = commit.seal;
       if (commit.layout.object != 0) file.routes = cluster.groups;
       if (commit.seal.cipher != Cipher::none) {
         file.info.encrypted = true;
-        file.seal = commit.seal;
         const auto key = unwrap(cluster.pool_key, object_key_purpose(commit.layout.object),
                                 commit.seal.key.bytes);
         REQUIRE(key);

@@ -6,6 +6,7 @@
 #include "messages/cluster/space.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/encoding/json.h"
+#include "tests/shrinking.h"
 #include "tests/sim/everything/disaster.h"
 #include "tests/sim/everything/door.h"
 
@@ -17,7 +18,7 @@ std::string drawn_bytes(Stage& stage, size_t size) {
   Random random = stage.world.random().fork();
   std::string bytes(size, '\0');
   for (char& byte : bytes) byte = static_cast<char>(random.next());
-  return bytes;
+  return stage.scenario.formats && random.chance(0.7) ? shrinking(bytes) : bytes;
 }
 
 Done put_drawn(Stage& stage, std::string path, size_t size) {

@@ -39,6 +39,7 @@ const Operator::Action Operator::kActions[] = {
 void Operator::begin() {
   flows_.spawn(run());
   flows_.spawn(keep_changing_key());
+  if (stage_.scenario.formats) flows_.spawn(keep_switching_formats());
 }
 
 // A change waits for all heads, so it has a flow of its own. The end of an era may cut it off.
@@ -53,6 +54,21 @@ Task<void> Operator::keep_changing_key() {
     const std::string path = stage_.ledger.fresh_name("/sealed") + "-anew";
     for (const std::string& key : stage_.saved_keys.others()) stage_.hidden_from.emplace(key, path);
     (void)DFS_AWAIT(stage_.client().make_dir(path, false));
+  }
+}
+
+Task<void> Operator::keep_switching_formats() {
+  while (true) {
+    DFS_AWAIT(sleep(stage_.client().bus(), random_.between(Duration(0), std::chrono::seconds(5))));
+    const std::string path = random_.chance(0.3) ? kSecret : kWork;
+    SetPool change{.name = some_pool(path)};
+    change.compress = random_.chance(0.5) ? PoolSwitch::on : PoolSwitch::off;
+    if (change.compress == PoolSwitch::off && random_.chance(0.5)) change.frames = PoolSwitch::off;
+    const Result<void> done = DFS_AWAIT(ask(change));
+    if (done) stage_.count("operator: switch a format");
+    if (!stage_.scenario.move_orders || random_.chance(0.5)) continue;
+    const MovePath order{path, ""};
+    (void)DFS_AWAIT(ask(order));
   }
 }
 

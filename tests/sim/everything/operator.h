@@ -27,6 +27,7 @@ class Operator {
 
   Task<void> run();
   Task<void> keep_changing_key();
+  Task<void> keep_switching_formats();
   Done order_move();
   Done abort_moves();
   Done set_move_rule();

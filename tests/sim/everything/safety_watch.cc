@@ -43,14 +43,19 @@ void SafetyWatch::take(const Batch& batch) {
     auto row = value ? live_object(key, *value) : std::nullopt;
     if (!row) continue;
     const auto [known, is_new] = objects_.try_emplace(read_u64(key, 1), *row);
+    if (is_new) count_format(known->first, *row);
     if (!is_new) before.try_emplace(known->first, std::exchange(known->second, std::move(*row)));
   }
   for (const auto& [id, row] : before) changed(id, row, objects_.at(id));
 }
 
 void SafetyWatch::changed(ObjectId id, const ObjectRow& before, const ObjectRow& after) {
+  if (after.incompressible && !before.incompressible)
+    stage_.count("formats: content does not shrink");
   if (is_small_object(id)) {
     if (after.pack != before.pack && objects_.contains(after.pack)) packed(before, after);
+  } else if (is_forwarder(id, after)) {
+    rewritten(id, before, after);
   } else if (!is_index(id) && !same(before.layout(id), after.layout(id))) {
     moved(id, before, after);
   }
@@ -68,6 +73,29 @@ void SafetyWatch::packed(const ObjectRow& before, const ObjectRow& after) {
   stage_.count(stays ? "jobs: a small file is rewritten" : "jobs: a small file moves");
   demand(after.pack, pack, worth(before.pack, former),
          (stays ? "the rewriting of pack " : "a move out of pack ") + std::to_string(before.pack));
+}
+
+void SafetyWatch::count_format(ObjectId id, const ObjectRow& row) {
+  if (is_small_object(id) && !row.frames.empty()) stage_.count("formats: a member has frames");
+  if (!row.seal.compression.is_set() || row.stands_for != 0) return;
+  stage_.count("formats: a writer compresses");
+  if (row.code.is_set()) stage_.count("formats: a writer compresses for a code");
+  if (row.seal.framed) stage_.count("formats: a writer compresses and encrypts");
+}
+
+void SafetyWatch::rewritten(ObjectId id, const ObjectRow& before, const ObjectRow& after) {
+  const ObjectId from = is_forwarder(id, before) ? before.slices.front().object : id;
+  const ObjectId to = after.slices.front().object;
+  if (from == to) return;
+  const ObjectRow& former = from == id ? before : objects_.at(from);
+  const ObjectRow& next = objects_.at(to);
+  const bool is_compressed = next.seal.compression.is_set();
+  if (is_compressed != former.seal.compression.is_set())
+    stage_.count(is_compressed ? "formats: a move compresses" : "formats: a move expands");
+  if (next.seal.cipher != Cipher::none) stage_.count("formats: a move encrypts anew");
+  if (from != id) stage_.count("formats: a move replaces a successor");
+  if (pool_of(from, former) == pool_of(to, next)) stage_.count("formats: a move stays in its pool");
+  demand(to, next, worth(from, former), "a move into another format");
 }
 
 void SafetyWatch::moved(ObjectId id, const ObjectRow& before, const ObjectRow& after) {

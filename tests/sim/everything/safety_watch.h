@@ -24,6 +24,8 @@ class SafetyWatch {
   void take(const Batch& batch);
   void changed(ObjectId id, const ObjectRow& before, const ObjectRow& after);
   void packed(const ObjectRow& before, const ObjectRow& after);
+  void rewritten(ObjectId id, const ObjectRow& before, const ObjectRow& after);
+  void count_format(ObjectId id, const ObjectRow& row);
   void moved(ObjectId id, const ObjectRow& before, const ObjectRow& after);
   void deleting(const Copy& copy);
   void demand(ObjectId id, const ObjectRow& place, uint32_t had, const std::string& step);

@@ -107,6 +107,18 @@ void draw_pools(Scenario& scenario, Random& random) {
   }
 }
 
+void draw_formats(Scenario& scenario, Random& random) {
+  scenario.formats = random.chance(0.7);
+  if (!scenario.formats) return;
+  for (SetPool& pool : scenario.pools) {
+    if (random.chance(0.6)) {
+      pool.compress = PoolSwitch::on;
+    } else if (random.chance(0.5)) {
+      pool.frames = PoolSwitch::off;
+    }
+  }
+}
+
 }  // namespace
 
 Scenario draw_scenario(uint64_t seed) {
@@ -124,6 +136,7 @@ Scenario draw_scenario(uint64_t seed) {
   scenario.move_rules = random.chance(0.6);
   scenario.transitions = random.chance(0.6);
   scenario.work = some_ms(random, 16'000, 22'000) / (1 + scenario.rescues.size());
+  draw_formats(scenario, random);
   if (seed % 4 == 1) scenario.options.growth = {4, 0, 1};  // even so small a cluster grows
   return scenario;
 }
@@ -154,6 +167,7 @@ std::string Scenario::describe() const {
   for (const SetPool& pool : pools) {
     text += "pool " + pool.name + " of " +
             (pool.code.is_set() ? pool.code.text() : std::to_string(pool.replicas) + " copies") +
+            (pool.compress == PoolSwitch::on ? " that compresses" : "") +
             (pool.disk_class.empty() ? "" : " on " + pool.disk_class) + ", ";
   }
   const auto add = [&text](bool on, const char* name) {
@@ -166,6 +180,7 @@ std::string Scenario::describe() const {
   add(options.growth.nodes_min == 0, "pools grow");
   add(move_orders, "move orders");
   add(move_rules, "move rules");
+  add(formats, "formats change");
   add(transitions, "transitions");
   add(loses_moved_copy, "a disk is lost after a move");
   for (const Rescue rescue : rescues) {

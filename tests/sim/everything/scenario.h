@@ -31,6 +31,7 @@ struct Scenario {
   bool move_orders = false;
   bool move_rules = false;
   bool transitions = false;
+  bool formats = false;  // pools compress, the operator switches that, and some content shrinks
   bool loses_moved_copy = false;  // a disk fails just when a move has written to it
   std::vector<Rescue> rescues;    // one for each loss of all heads
   Duration work = {};             // of the users, before the first loss and after each

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tests/shrinking.h"
 #include "tests/sim/content.h"
 #include "tests/sim/everything/auditor.h"
 
@@ -151,7 +152,8 @@ uint64_t User::some_size() {
 std::string User::some_bytes(uint64_t size) {
   std::string bytes(size, '\0');
   Content{random_.next()}.fill(0, reinterpret_cast<uint8_t*>(bytes.data()), size);
-  return bytes;
+  if (!stage_.scenario.formats || random_.chance(0.35)) return bytes;
+  return shrinking(std::move(bytes), random_.chance(0.8) ? 0 : random_.below(size + 1));
 }
 
 // ---- content

@@ -104,7 +104,7 @@ class Recount {
       const std::string name = "object " + std::to_string(id);
       if (row.state != ObjectState::live) continue;
       if (row.uses != uses_[id]) return name + " counts its uses wrongly";
-      if (is_index(id)) {
+      if (is_index(id) || is_forwarder(id, row)) {
         const bool is_late = late.contains(keys::numbered(keys::kLateIndexes, id));
         if (row.passes_on != (row.uses > 0) && !is_late) return name + " keeps its uses to itself";
       } else if (row.uses > 0 && small_bytes_.contains(id)) {

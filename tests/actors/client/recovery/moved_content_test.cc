@@ -3,6 +3,7 @@
 
 #include "actors/client/assembly.h"
 #include "actors/client/recovery/pool_names.h"
+#include "messages/packs/descent_proof.h"
 
 namespace dfs {
 namespace {
@@ -104,6 +105,36 @@ TEST_SUITE("client") {
     const Assembled found = since.assemble();
     CHECK(found.moved.empty());
     CHECK(found.files.empty());
+  }
+
+  TEST_CASE(
+      "a restore takes only a whole successor with its own proof, for an object that is gone") {
+    for (const std::string flaw : {"", "copied proof", "missing block", "still there"}) {
+      CAPTURE(flaw);
+      SinceBackup since;
+      since.copies(9, 2);
+      FileHint& hint = since.headers[{9, 2}].file;
+      hint.descent = {7, 7, proof_of_descent(123, flaw == "copied proof" ? 8 : 9)};
+      if (flaw == "missing block") hint.size += kBlockBytesMin;
+      if (flaw == "still there") since.copies(7, 0, {1});
+      since.assembly.add_ancestor(
+          {7, kStored, kStoredCrc, {7, kBlockBytesMin, {0}, {}}, {}, 0, 123});
+      const Assembled found = since.assemble();
+      CHECK(found.successors.size() == (flaw.empty() ? 1 : 0));
+      CHECK(found.files.size() == (flaw.empty() ? 0 : 1));
+    }
+  }
+
+  TEST_CASE("a compressed object without a path and without its end keeps its seal and its size") {
+    SinceBackup since;
+    since.copies(9, 2);
+    HintView& hint = since.headers[{9, 2}];
+    hint.path.clear();
+    hint.file.size = 2 * kBlockBytesMin;
+    hint.file.seal.compression = {Compression::kZstd, 5 * kBlockBytesMin, hint.file.size};
+    const FoundFile found = since.assemble().files.at(0).found;
+    CHECK(found.seal == hint.file.seal);
+    CHECK(ImportFiles{{found}}.invalid() == nullptr);
   }
 
   TEST_CASE("a restore gives unknown groups the pools that the nodes remember") {

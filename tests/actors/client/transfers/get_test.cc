@@ -214,6 +214,7 @@ TEST_SUITE("client") {
     cluster.on_read = [&](NodeId, const ReadBlock&) {
       cluster.files["/f"].layout.object = 999;
       cluster.files["/f"].info.object = 999;
+      cluster.files["/f"].info.version = 2;
     };
     CHECK(cluster.fetch(std::make_shared<MemorySink>()).code() == Code::conflict);
   }

@@ -6,6 +6,7 @@
 #include "actors/client/local_files.h"
 #include "tests/actors/client/fake_cluster.h"
 #include "tests/actors/client/folder.h"
+#include "tests/shrinking.h"
 
 namespace dfs {
 namespace {
@@ -106,6 +107,23 @@ TEST_SUITE("client") {
     CHECK(cluster.commits[0].invalid() == nullptr);
     CHECK(cluster.get() == world.bytes);
     CHECK(world.files() == 0);
+  }
+
+  TEST_CASE("an interrupted compressed put sends only the missing blocks") {
+    World world;
+    FakeCluster& cluster = world.cluster;
+    cluster.compresses = true;
+    world.bytes = shrinking(world.bytes);
+    const size_t done =
+        world.interrupt(cluster.client.put(world.source(), "/f", world.options(false)), 2);
+    REQUIRE(done >= 2);
+    const uint32_t before = world.parts_written();
+    const auto report = world.put(true);
+    REQUIRE_MESSAGE(report.ok(), report.error().text);
+    CHECK(report->blocks < kBlocks);
+    CHECK(world.parts_written() - before == report->blocks - done);
+    CHECK(cluster.plans.size() == 1);
+    CHECK((cluster.get() == world.bytes));
   }
 
   TEST_CASE("a put that was interrupted again and again sends each block once") {

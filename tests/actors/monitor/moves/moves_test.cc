@@ -7,6 +7,7 @@
 #include "actors/monitor/moves/operations.h"
 #include "actors/monitor/moves/spread_walk.h"
 #include "messages/cluster/jobs.h"
+#include "messages/rebuild.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"
 #include "tests/actors/monitor/test_monitor.h"
@@ -61,7 +62,7 @@ struct MovingMachine : BucketMachine {
     while (queue.has_files()) REQUIRE(queue.examine(rows, machine.cluster()).ok());
     for (MoveBatch batch; !(batch = queue.take(true)).items.empty();) {
       CHECK(batch.items.size() <= MoveQueue::kBatchObjectsMax);
-      for (const auto& [each, bytes] : batch.items) {
+      for (const auto& [each, bytes, named] : batch.items) {
         wanted[each.object] = machine.cluster().pool(each.pool).name;
       }
     }
@@ -258,6 +259,61 @@ TEST_SUITE("monitor") {
     machine.forget_everything();
     CHECK(machine.tell(good).code() == Code::not_found);
     CHECK(!machine.lives(id));
+  }
+
+  TEST_CASE("moves: the log takes a successor only with the same content and all copies") {
+    MovingMachine machine(kFencingLevel);
+    const ObjectId id = machine.add_file("/d/f");
+    const FinishMove copy = machine.copy_to(id, "cold");
+    FinishRewrite good{id, copy.stored, copy.size, copy.crc32c};
+    const ObjectId successor = good.stored.layout.object = machine.next_object++;
+    CHECK(machine.tell(good).code() == Code::conflict);
+    machine.begin(id, "cold");
+    const auto code_with = [&](const auto& change) {
+      FinishRewrite bad = good;
+      change(bad);
+      return machine.tell(bad).code();
+    };
+    CHECK(code_with([](auto& bad) { bad.crc32c ^= 1; }) == Code::corrupt);
+    CHECK(code_with([](auto& bad) { bad.size += 1; }) == Code::corrupt);
+    CHECK(code_with([](auto& bad) { bad.stored.writes[0].nodes = {}; }) == Code::stale_map);
+    CHECK(code_with([](auto& bad) { bad.stored.layout.object = bad.object; }) == Code::invalid);
+    CHECK(code_with([&](auto& bad) {
+            bad.stored.seal.compression = {1, 7777, 100};
+          }) == Code::invalid);
+    REQUIRE(machine.tell(good).ok());
+    CHECK(machine.open("/d/f")->layout.object == successor);
+    CHECK(machine.object(successor)->left == std::vector<PoolId>{0});
+    CHECK(machine.tell(good).code() == Code::not_found);
+    CHECK(machine.tell(copy).code() == Code::not_found);
+    machine.forget_everything();
+    CHECK(!machine.lives(id));
+    CHECK(!machine.lives(successor));
+  }
+
+  TEST_CASE("moves: content with a customer's key keeps its format") {
+    MovingMachine machine(kFencingLevel);
+    ObjectRow row = *machine.object(machine.add_file("/d/f"));
+    Rows rows(*machine.table);
+    for (const char key_id : {'k', '\0'}) {
+      row.seal = {Cipher::aes_256_gcm, {std::string(kWrapBytes + kKeyBytes, key_id)}, 0, 0, true};
+      CHECK(*needs_rewrite(rows, machine.machine.cluster(), row, 0) == (key_id == 'k'));
+    }
+  }
+
+  TEST_CASE("moves: heads of an earlier level log no seal with frames") {
+    MonitorSettings settings;
+    settings.replica.level = kServersLevel;
+    TestMonitor head(settings);
+    CommitFile file;
+    file.path = "/f";
+    file.size = 7777;
+    file.layout = {1, kBlockBytesMin, {0}, {}};
+    file.writes = {{0, 1, {1}}};
+    file.seal.compression = {Compression::kZstd, file.size, 100};
+    CHECK(head.ask(file).code() == Code::unsupported);
+    const FoundFile found{"/f", "", 100, 0, 0644, 0, file.layout, file.seal};
+    CHECK(head.ask(ImportFiles{{found}}).code() == Code::unavailable);
   }
 
   TEST_CASE("moves: an order finds former versions and removed trees, across pages") {
