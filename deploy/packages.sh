@@ -23,7 +23,7 @@ kube=(libgrpc++-dev libprotobuf-dev protobuf-compiler protobuf-compiler-grpc)
 first=(
   git flake8 mypy shellcheck clang-format
   python3-zmq python3-msgpack python3-crc32c python3-cryptography python3-fsspec python3-boto3
-  python3-grpcio python3-protobuf python3-pip python3-setuptools python3-wheel
+  python3-grpcio python3-protobuf python3-pip python3-setuptools python3-wheel python3-zstandard
   acl adduser attr ca-certificates curl e2fsprogs iproute2 libseccomp2 man-db netbase openssl
   procps rsync systemd tzdata unzip zstd slapd ldap-utils oathtool
 )

@@ -23,7 +23,7 @@ add_library(zdfs STATIC ${objects})
 set_target_properties(zdfs PROPERTIES LINKER_LANGUAGE CXX EXPORT_NAME client)
 target_compile_features(zdfs INTERFACE cxx_std_20)
 target_include_directories(zdfs INTERFACE $<INSTALL_INTERFACE:include/zdfs>)
-set(libraries zmq sodium crypto isal spdlog fmt pthread)  # those of others, which are shared
+set(libraries zmq sodium crypto isal zstd spdlog fmt pthread)  # those of others, which are shared
 target_link_libraries(zdfs INTERFACE ${libraries})
 
 install(TARGETS zdfs EXPORT zdfs-targets DESTINATION lib COMPONENT dev)

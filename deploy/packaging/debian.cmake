@@ -31,7 +31,7 @@ set(CPACK_DEBIAN_CLIENT_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_DEPENDS "python3, libssl3, fuse3")
 set(CPACK_DEBIAN_CLIENT_PACKAGE_RECOMMENDS
-  "python3-zmq, python3-msgpack, python3-crc32c, python3-cryptography")
+  "python3-zmq, python3-msgpack, python3-crc32c, python3-cryptography, python3-zstandard")
 set(CPACK_DEBIAN_CLIENT_PACKAGE_SUGGESTS "python3-fsspec, python3-boto3")
 set(CPACK_DEBIAN_CLIENT_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/client/prerm)
 set(CPACK_DEBIAN_CLIENT_DESCRIPTION "client of the ZDFS distributed file system
@@ -42,7 +42,7 @@ from another store.")
 set(CPACK_DEBIAN_DEV_PACKAGE_NAME zdfs-dev)
 set(CPACK_DEBIAN_DEV_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS
-  "libzmq3-dev, libsodium-dev, libssl-dev, libisal-dev, libspdlog-dev")
+  "libzmq3-dev, libsodium-dev, libssl-dev, libisal-dev, libzstd-dev, libspdlog-dev")
 set(CPACK_DEBIAN_DEV_DESCRIPTION "client library of the ZDFS distributed file system
 A static library with its headers, for find_package(zdfs) and pkg-config.")
 

@@ -89,7 +89,7 @@ class Version:
     def _ask(self, offset: int) -> Fields:
         return self._client.ask(core.READ_SLICES, file={"path": self._path}, rights=os.R_OK,
                                 range={"offset": offset, "length": core.FILE_BYTES_MAX - offset},
-                                at=self._at, packs=packs.CAN_DECRYPT)
+                                at=self._at, packs=packs.CAN_DECRYPT, frames=True)
 
     def _page(self, offset: int) -> Fields:
         if not self._at:
@@ -106,7 +106,8 @@ class Version:
 
     def _works(self, page: Fields, done: int, end: int) -> Iterator[Callable[[], bytes]]:
         """One call for each piece of a range. Bytes in no slice are zeros."""
-        sealed = {view["layout"]["object"] for view in page["objects"] if view["seal"]["cipher"]}
+        steps = {view["layout"]["object"]: core._part_content(view["seal"])
+                 for view in page["objects"]}
         for piece in [*page["slices"], {"range": {"offset": end, "length": 0}}]:
             begin = min(piece["range"]["offset"], end)
             until = min(begin + piece["range"]["length"], end)
@@ -122,14 +123,13 @@ class Version:
                     length = until - done
                     yield functools.partial(packs.read_packed, self._client, page, piece, skip,
                                             length)
-                elif piece["object"] in sealed:
+                elif (step := steps[piece["object"]]) == core.SEALED_BYTES:  # it has no frames
                     number, inside = divmod(piece["object_offset"] + skip, core.SEALED_BYTES)
                     length = min(until - done, core.SEALED_BYTES - inside)
                     yield functools.partial(self._read_sealed, page, (piece["object"], number),
                                             inside, length)
                 else:
-                    in_part = (piece["object_offset"] + skip) % core.PART_BYTES
-                    length = min(until - done, core.PART_BYTES - in_part)
+                    length = min(until - done, step - (piece["object_offset"] + skip) % step)
                     cut = piece | {"range": {"offset": begin, "length": skip + length}}
                     yield functools.partial(self._client._read_part, page, cut, skip)
                 done += length
@@ -158,15 +158,15 @@ def _keep_alive(upload: weakref.ref[core._Upload], ended: threading.Event, pause
 class Draft:
     """The next content of a file. Its blocks leave as they fill, and commit() makes it visible.
 
-    It holds up to `jobs` + 1 blocks in memory. After an error it takes no further call."""
+    It holds up to `jobs` + 1 blocks in memory, and one more if it compresses. After an error it
+    takes no further call."""
 
     def __init__(self, client: SharedClient, path: str, mode: int = 0o644,
                  size: int = core.UNKNOWN, block_bytes: int = 0):
         self._client, self._path, self._mode = client, path, mode
         self._size_hint, self._block_bytes = size, block_bytes
-        self._buffer = bytearray()
+        self._buffer = b""  # until the content needs blocks
         self._upload: core._Upload | None = None
-        self._blocks = 0  # that have left
         self._running: collections.deque[tuple[bytes, Future[Any]]] = collections.deque()
         self._ended, self._pid = threading.Event(), os.getpid()
 
@@ -184,8 +184,8 @@ class Draft:
                 self._buffer += view[offset:offset + core.PART_BYTES]
                 if self._upload is None and len(self._buffer) > core.INLINE_BYTES:
                     self._upload = self._plan()
-                if self._upload and len(self._buffer) >= self._upload.block_bytes:
-                    self._send_block(self._upload)
+                if self._upload:
+                    self._send_blocks(self._upload)
         except BaseException:
             self.discard()
             raise
@@ -196,12 +196,13 @@ class Draft:
         self._check_open()
         try:
             if upload := self._upload:
-                while self._buffer:
-                    self._send_block(upload)
+                self._send_blocks(upload, is_last=True)
                 self._wait_for_blocks(upload, 0)
+                with self._client._line() as line:
+                    upload.finish(line)
                 more |= upload.fields()
             else:
-                content = bytes(self._buffer)
+                content = self._buffer
                 more |= {"size": len(content), "crc32c": crc32c(content), "content": content}
             return self._client.ask(core.COMMIT, path=self._path, mode=self._mode,
                                     expected_version=expected_version, **more)
@@ -214,7 +215,7 @@ class Draft:
             self._ended.set()
             while self._running:
                 self._running.pop()[1].cancel()
-            self._buffer, self._upload = bytearray(), None
+            self._buffer, self._upload = b"", None
 
     def _check_open(self) -> None:
         if not self.is_open:
@@ -230,16 +231,15 @@ class Draft:
                 keeper.start()
         return upload
 
-    def _send_block(self, upload: core._Upload) -> None:
-        self._wait_for_blocks(upload, self._client.jobs - 1)
-        block, index = bytes(memoryview(self._buffer)[:upload.block_bytes]), self._blocks
-        del self._buffer[:len(block)]
-        self._blocks += 1
-
-        def store() -> Any:
+    def _send_blocks(self, upload: core._Upload, is_last: bool = False) -> None:
+        def store(index: int, block: bytes) -> Any:
             with self._client._line() as line:
                 return upload.store(line, index, block)
-        self._running.append((block, self._client._begin(store)))
+        data, self._buffer = self._buffer, b""
+        for index, block in upload.cut(data, is_last):
+            self._wait_for_blocks(upload, self._client.jobs - 1)
+            stored = self._client._begin(functools.partial(store, index, block))
+            self._running.append((block, stored))
 
     def _wait_for_blocks(self, upload: core._Upload, left: int) -> None:
         while len(self._running) > left:

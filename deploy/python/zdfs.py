@@ -7,12 +7,14 @@
 
 Answers are dicts with the field names of the protocol. A client belongs to one thread. It needs the
 packages python3-zmq, python3-msgpack and python3-crc32c; for encrypted pools and for a missed
-change of keys also python3-cryptography. `zdfs.py --help` tells of the program."""
+change of keys also python3-cryptography; for compressed files python3-zstandard.
+`zdfs.py --help` tells of the program."""
 from __future__ import annotations
 
 import argparse
 import base64
 import contextlib
+import functools
 import getpass
 import io
 import itertools
@@ -35,6 +37,11 @@ __version__ = "0.4.0"
 PART_BYTES = 1 << 20  # in which blocks travel
 TAG_BYTES = 16  # at the end of each part in an encrypted pool
 SEALED_BYTES = PART_BYTES - TAG_BYTES  # the content of such a part
+UNIT_BYTES = 8192  # in a framed object, so many stored bytes end with a tag
+FRAME_BYTES = 1 << 16  # of content; they are compressed together
+PAGE_FRAMES, PAGE_BYTES = 256, 524  # of a full page of their index
+KNOWN_PAGES_MAX = 256  # of one object
+ZSTD = 1
 AES_GCM, CHACHA20 = 1, 2
 INLINE_BYTES = 4096  # of a file that needs no blocks
 FILE_BYTES_MAX = 1 << 50
@@ -260,10 +267,104 @@ class _Heads:
             os.unlink(old)
 
 
+def _part_content(seal: dict) -> int:
+    """How much content of an object one read gives at most."""
+    if not seal["cipher"] or seal.get("compression"):
+        return PART_BYTES
+    return PART_BYTES - TAG_BYTES * (PART_BYTES // UNIT_BYTES if seal.get("framed") else 1)
+
+
+def _expand(path: str, frame: bytes, size: int) -> bytes:
+    """No frame decides how much memory it gets."""
+    try:
+        import zstandard
+    except ImportError:
+        raise Error(102, f"{path} is compressed, which needs the Python package zstandard; "
+                         "install it with pip or apt") from None
+    with contextlib.suppress(zstandard.ZstdError):
+        header = zstandard.get_frame_parameters(frame)
+        if header.has_checksum and header.content_size in (size, zstandard.CONTENTSIZE_UNKNOWN):
+            content = zstandard.ZstdDecompressor().decompress(frame, max_output_size=size)
+            if len(content) == size:
+                return content
+    raise Corrupt(401, f"{path}: a compressed frame does not expand to its content")
+
+
+def _read_frames(path: str, fetch: Callable[[int, int], bytes], offsets: list[int], size: int,
+                 begin: int, end: int) -> bytes:
+    """A range of `size` bytes of content, whose frames begin and end at `offsets`.
+    fetch(begin, end) reads the bytes of frames."""
+    pieces = []
+    for number in range(begin // FRAME_BYTES, -(-end // FRAME_BYTES)):
+        start, (first, last) = number * FRAME_BYTES, offsets[number:number + 2]
+        length = min(FRAME_BYTES, size - start)
+        wanted = slice(max(begin - start, 0), min(end - start, length))
+        if last - first == length:  # a plain frame need not be whole
+            first, last, length = first + wanted.start, first + wanted.stop, 0
+        pieces.append((first, last, length, wanted))
+    stored, content = io.BytesIO(fetch(pieces[0][0], pieces[-1][1])), []
+    for first, last, length, wanted in pieces:
+        frame = stored.read(last - first)
+        content.append(_expand(path, frame, length)[wanted] if length else frame)
+    return b"".join(content)
+
+
+def _read_index(path: str, fetch: Callable[[int, int], bytes], compression: dict,
+                number: int) -> list[int]:
+    """The offsets in one page of the index (messages/README.md, "Compression")."""
+    if compression["method"] != ZSTD:
+        raise Error(102, f"{path} has a compression that this client lacks; use a newer one")
+    frames = -(-compression["plain_bytes"] // FRAME_BYTES)
+    frames_end = compression["bytes"] - 2 * frames - 12 * -(-frames // PAGE_FRAMES)
+    begin = frames_end + number * PAGE_BYTES
+    page = fetch(begin, min(begin + PAGE_BYTES, compression["bytes"]))
+    first, *lengths, crc = struct.unpack(f">Q{(len(page) - 12) // 2}HI", page)
+    offsets = list(itertools.accumulate((length + 1 for length in lengths), initial=first))
+    if crc != crc32c(page[:-4], number) or offsets[-1] > frames_end:
+        raise Corrupt(401, f"{path}: the index of a compressed object is damaged")
+    return offsets
+
+
+class _Compressor:
+    """Turns the content of one object into frames and their index."""
+
+    def __init__(self) -> None:
+        import zstandard
+        self._zstd = zstandard.ZstdCompressor(level=1, write_checksum=True)
+        self.size, self.crc = 0, 0  # of the content
+        self.compression: dict[str, int] = {}  # for the seal, after the end
+        self._rest, self._pages, self._stored = bytearray(), [], 0
+
+    def take(self, data: bytes, is_last: bool) -> bytes:
+        """The next bytes of the object."""
+        self.size, self.crc = self.size + len(data), crc32c(data, self.crc)
+        self._rest += data
+        made = []
+        while len(self._rest) >= (1 if is_last else FRAME_BYTES):
+            made.append(self._frame(bytes(self._rest[:FRAME_BYTES])))
+            del self._rest[:FRAME_BYTES]
+        if is_last and self._stored < self.size:  # else it is an ordinary object
+            made.append(b"".join(page + crc32c(page, number).to_bytes(4)
+                                 for number, page in enumerate(self._pages)))
+            self.compression = {"method": ZSTD, "plain_bytes": self.size,
+                                "bytes": self._stored + len(made[-1])}
+        return b"".join(made)
+
+    def _frame(self, content: bytes) -> bytes:
+        frame = self._zstd.compress(content)
+        if len(frame) >= len(content) - len(content) // 16:
+            frame = content
+        if not self._pages or len(self._pages[-1]) == PAGE_BYTES - 4:
+            self._pages.append(self._stored.to_bytes(8))
+        self._pages[-1] += (len(frame) - 1).to_bytes(2)
+        self._stored += len(frame)
+        return frame
+
+
 class _Seal:
     """Encrypts and decrypts the parts of one object (messages/README.md, "Encrypted pools")."""
 
-    def __init__(self, path: str, cipher: int, key: bytes, number: int):
+    def __init__(self, path: str, cipher: int, key: bytes, number: int, framed: bool):
         try:
             from cryptography.exceptions import InvalidTag
             from cryptography.hazmat.primitives.ciphers import aead
@@ -274,20 +375,38 @@ class _Seal:
             raise Error(102, f"{path} has a cipher that this client lacks; use a newer one")
         self._cipher = (aead.AESGCM if cipher == AES_GCM else aead.ChaCha20Poly1305)(key)
         self._path, self._number, self._wrong_tag = path, number, InvalidTag
+        self._framed, self._unit = framed, UNIT_BYTES if framed else PART_BYTES
+        self._step = self._unit - TAG_BYTES
+        self.part_content = PART_BYTES // self._unit * self._step
 
-    def _run(self, how: Callable[..., bytes], index: int, offset: int, data: bytes) -> bytes:
-        place = struct.pack(">II", index, offset // PART_BYTES)
-        return how(place + bytes(4), data, b"zdfs part 1:" + self._number.to_bytes(8) + place)
+    def stored_size(self, size: int) -> int:
+        return size + -(-size // self._step) * TAG_BYTES
+
+    def place(self, begin: int, end: int, stored_size: int) -> tuple[int, int, slice]:
+        """The stored range whose tags prove a range, and where that lies after the decryption."""
+        first, skip = divmod(begin, self._step)
+        last = min(-(-end // self._step) * self._unit, stored_size)
+        return first * self._unit, last, slice(skip, skip + end - begin)
+
+    def _run(self, how: Callable[..., bytes], index: int, part: int, first: int, data: bytes,
+             step: int) -> bytes:
+        place = struct.pack(">II", index, part)
+        context = b"zdfs part 1:" + self._number.to_bytes(8) + place
+        starts = enumerate(range(0, len(data), step), first + 1 if self._framed else 0)
+        return b"".join(how(place + number.to_bytes(4), data[start:start + step], context)
+                        for number, start in starts)
 
     def encrypt_block(self, index: int, content: bytes) -> bytes:
-        starts = range(0, len(content), SEALED_BYTES)
-        return b"".join(self._run(self._cipher.encrypt, index, number * PART_BYTES,
-                                  content[start:start + SEALED_BYTES])
-                        for number, start in enumerate(starts))
+        starts = range(0, len(content), self.part_content)
+        return b"".join(self._run(self._cipher.encrypt, index, part, 0,
+                                  content[start:start + self.part_content], self._step)
+                        for part, start in enumerate(starts))
 
-    def decrypt_part(self, index: int, offset: int, stored: bytes) -> bytes:
+    def decrypt(self, index: int, part: int, offset: int, stored: bytes) -> bytes:
+        """`offset` counts in the part."""
         try:
-            return self._run(self._cipher.decrypt, index, offset, stored)
+            return self._run(self._cipher.decrypt, index, part, offset // self._unit, stored,
+                             self._unit)
         except self._wrong_tag:
             raise Corrupt(401, f"{self._path}: a node sent other bytes than were encrypted in "
                                f"block {index}") from None
@@ -386,10 +505,10 @@ class Client:
             size = len(start) + file.seek(0, io.SEEK_END) - here
             file.seek(here)
         upload = _Upload(self, path, mode, size, block_bytes)
-        block = start + file.read(upload.block_bytes - len(start))
-        while block:
-            upload.add(block, *upload.store(self, upload.size // upload.block_bytes, block))
-            block = file.read(upload.block_bytes) if len(block) == upload.block_bytes else b""
+        for data in itertools.chain([start], iter(lambda: file.read(PART_BYTES), b""), [b""]):
+            for index, block in upload.cut(data, is_last=not data):
+                upload.add(block, *upload.store(self, index, block))
+        upload.finish(self)
         return self.ask(COMMIT, **commit, **upload.fields())
 
     def get(self, path: str, sink: BinaryIO) -> dict:
@@ -421,7 +540,7 @@ class Client:
 
     def _slices(self, path: str, offset: int) -> dict:
         """One page of the list that says where the bytes are."""
-        return self.ask(READ_SLICES, file={"path": path}, rights=os.R_OK,
+        return self.ask(READ_SLICES, file={"path": path}, rights=os.R_OK, frames=True,
                         range={"offset": offset, "length": FILE_BYTES_MAX - offset})
 
     def _parts(self, page: dict, done: int) -> Iterator[bytes]:
@@ -439,14 +558,30 @@ class Client:
         """The next bytes of a slice, from the first copy that has good ones."""
         view = next(v for v in page["objects"] if v["layout"]["object"] == piece["object"])
         start, wanted = piece["object_offset"] + skip, piece["range"]["length"] - skip
-        if not view["seal"]["cipher"]:
-            length = min(PART_BYTES - start % PART_BYTES, wanted)
-            return self._read_stored(page, view, start, length)
-        seal = _Seal(page["path"], view["seal"]["cipher"], view["seal"]["key"], piece["object"])
-        number, inside = divmod(start, SEALED_BYTES)  # one tag proves the whole part
-        length = min(PART_BYTES, view["size"] - number * PART_BYTES)
-        content = self._read_stored(page, view, number * PART_BYTES, length, seal)
-        return content[inside:inside + wanted]
+        step = _part_content(view["seal"])
+        length = min(step - start % step, wanted)
+        fetch = functools.partial(self._read_decrypted, page, view)
+        if not (compression := view["seal"].get("compression")):
+            return fetch(start, start + length)
+        number, inside = divmod(start, PAGE_FRAMES * FRAME_BYTES)
+        known = view.setdefault("index", {})
+        if not (offsets := known.get(number)):
+            if len(known) >= KNOWN_PAGES_MAX:
+                known.clear()
+            offsets = known[number] = _read_index(page["path"], fetch, compression, number)
+        rest = compression["plain_bytes"] - (start - inside)
+        return _read_frames(page["path"], fetch, offsets, rest, inside, inside + length)
+
+    def _read_decrypted(self, page: dict, view: dict, begin: int, end: int) -> bytes:
+        """A range of the bytes that an object had before any encryption."""
+        how, seal, wanted = view["seal"], None, slice(None)
+        if how["cipher"]:
+            seal = _Seal(page["path"], how["cipher"], how["key"], view["layout"]["object"],
+                         how.get("framed", False))
+            begin, end, wanted = seal.place(begin, end, view["size"])
+        cuts = [begin, *range(begin - begin % PART_BYTES + PART_BYTES, end, PART_BYTES), end]
+        return b"".join(self._read_stored(page, view, first, last - first, seal)
+                        for first, last in itertools.pairwise(cuts))[wanted]
 
     def _read_stored(self, page: dict, view: dict, start: int, length: int,
                      seal: _Seal | None = None) -> bytes:
@@ -466,7 +601,7 @@ class Client:
                 reply, data = self._wait(endpoint, self._send(endpoint, to, READ, part))
                 if crc32c(data) == reply["crc32c"] and len(data) == part["length"]:
                     part["restores"] = True  # a wrong tag may come from one shard
-                    return seal.decrypt_part(index, offset, data) if seal else data
+                    return seal.decrypt(index, *divmod(offset, PART_BYTES), data) if seal else data
                 why = Corrupt(401, f"node {member['node']} sent damaged bytes")
             except Error as error:
                 why = error
@@ -605,14 +740,21 @@ class _Upload:
     def __init__(self, client: Client, path: str, mode: int, size: int, block_bytes: int):
         self.client, self.path, self.size, self.crc = client, path, 0, 0
         key = secrets.token_bytes(32)  # in case the pool is encrypted
-        self.plan = client.ask(PLAN, path=path, size=size, block_bytes=block_bytes, key=key)
+        self.plan = client.ask(PLAN, path=path, size=size, block_bytes=block_bytes, key=key,
+                               frames=True)
         self.block_bytes, self.grant = self.plan["block_bytes"], self.plan["grant"]
         self.hint = {"size": size, "block_bytes": self.block_bytes, "mode": mode,
                      "written_ms": time.time_ns() // 1_000_000}
-        self.names = {"path_hint": path, "file_hint": self.hint}
         self.seal: _Seal | None = None
+        self.sealed: dict[str, Any] = {}  # the seal of the protocol, without its checksum
+        self.stored_crc = 0  # after the encryption; `size` and `crc` are from before it
         if self.plan["wrapped_key"]:
             self._encrypt(key)
+        self.compressor: _Compressor | None = None
+        if self.plan.get("compress"):
+            with contextlib.suppress(ImportError):  # the pool takes ordinary objects too
+                self.compressor = _Compressor()
+        self._uncut, self._blocks, self._first = bytearray(), 0, b""
         self.renewed = time.monotonic()
         self.overrides: list[dict] = []
         self.writes: dict[int, dict] = {}  # by group
@@ -620,26 +762,58 @@ class _Upload:
 
     def _encrypt(self, key: bytes) -> None:
         """Storage nodes see no content and no path. A block then holds less content."""
-        self.seal = _Seal(self.path, AES_GCM, key, self.plan["object"])
-        self.sealed = {"cipher": AES_GCM, "key": self.plan["wrapped_key"], "crc32c": 0}
-        self.block_bytes = self.block_bytes // PART_BYTES * SEALED_BYTES
-        if (size := self.hint["size"]) != UNKNOWN:
-            size += -(-size // SEALED_BYTES) * TAG_BYTES
-        self.names = {"file_hint": self.hint | {"size": size, "seal": dict(self.sealed),
-                                                "sealed_path": self.plan.get("sealed_path", b"")}}
+        framed = self.plan.get("frames", False)
+        self.seal = _Seal(self.path, AES_GCM, key, self.plan["object"], framed)
+        self.sealed = {"cipher": AES_GCM, "key": self.plan["wrapped_key"], "framed": framed}
+        self.block_bytes = self.block_bytes // PART_BYTES * self.seal.part_content
+
+    def _names(self) -> dict:
+        """What the first block tells a rebuild."""
+        size = self.size if self.compressor else self.hint["size"]
+        if self.seal and size != UNKNOWN:
+            size = self.seal.stored_size(size)
+        hint = self.hint | {"size": size, "seal": self.sealed}
+        if not self.seal:
+            return {"path_hint": self.path, "file_hint": hint}
+        return {"file_hint": hint | {"sealed_path": self.plan.get("sealed_path", b"")}}
+
+    def cut(self, data: bytes, is_last: bool = False) -> Iterator[tuple[int, bytes]]:
+        """Takes content, and yields the blocks for store() and add(), each with its index."""
+        if self.compressor:
+            self.renew()  # much content may fit into one block
+            data = self.compressor.take(data, is_last)
+        self._uncut += data
+        while len(self._uncut) >= (1 if is_last else self.block_bytes):
+            block, index = bytes(memoryview(self._uncut)[:self.block_bytes]), self._blocks
+            del self._uncut[:len(block)]
+            self._blocks += 1
+            if self.compressor and index == 0:
+                self._first = block
+                self._count(block, self.seal.encrypt_block(0, block) if self.seal else block)
+            else:
+                yield index, block
+
+    def finish(self, sender: Client) -> None:
+        """After the last add(). A compressed first block has waited for the final sizes."""
+        if self.compressor:
+            if self.compressor.compression:
+                self.sealed["compression"] = self.compressor.compression
+            self._place(0, *self.store(sender, 0, self._first)[:2])
 
     def fields(self) -> dict:
         """What the commit says about the blocks that were added."""
         layout = {"object": self.plan["object"], "block_bytes": self.plan["block_bytes"],
                   "groups": [route["group"] for route in self.plan["groups"]],
-                  "overrides": self.overrides}
+                  "overrides": sorted(self.overrides, key=lambda each: each["index"])}
         writes = [write | {"nodes": sorted(write["nodes"])} for write in self.writes.values()]
-        return {"size": self.size, "crc32c": self.crc, "grant": self.grant, "layout": layout,
-                "writes": writes} | ({"seal": self.sealed} if self.seal else {})
+        content = self.compressor or self
+        seal = self.sealed | {"crc32c": self.stored_crc} if self.sealed else {}
+        return {"size": content.size, "crc32c": content.crc, "grant": self.grant, "layout": layout,
+                "writes": writes, "seal": seal}
 
     def store(self, sender: Client, index: int, block: bytes) -> tuple[dict, set[int], bytes]:
         """Stores a block over the sockets of `sender`. Returns its route, who holds it, and the
-        bytes that they hold. It encrypts once, so no nonce ever gets a second content."""
+        bytes that they hold. An index must never get other content, because of the nonces."""
         block = self.seal.encrypt_block(index, block) if self.seal else block
         route = self.plan["groups"][index % len(self.plan["groups"])]
         patience = time.monotonic() + self.client.timeout  # with nodes that are busy
@@ -663,10 +837,15 @@ class _Upload:
 
     def add(self, block: bytes, route: dict, nodes: set[int], stored: bytes) -> None:
         """Makes a stored block the next one of the file."""
-        index, group = self.size // self.block_bytes, route["group"]
+        self._place(self.size // self.block_bytes, route, nodes)
+        self._count(block, stored)
+
+    def _count(self, block: bytes, stored: bytes) -> None:
         self.size, self.crc = self.size + len(block), crc32c(block, self.crc)
-        if self.seal:
-            self.sealed["crc32c"] = crc32c(stored, self.sealed["crc32c"])
+        self.stored_crc = crc32c(stored, self.stored_crc) if self.seal else self.crc
+
+    def _place(self, index: int, route: dict, nodes: set[int]) -> None:
+        group = route["group"]
         if group != self.plan["groups"][index % len(self.plan["groups"])]["group"]:
             self.overrides.append({"index": index, "group": group})
         write = self.writes.setdefault(
@@ -683,7 +862,7 @@ class _Upload:
                 "epoch": route["epoch"], "upload": secrets.randbits(63) + 1,
                 "capacity": len(block), "chain": chain[1:]}
         if index == 0:  # of which the namespace can be made anew when all heads are lost
-            body |= self.names
+            body |= self._names()
         waiting: list[int] = []
         try:
             for offset in range(0, len(block), PART_BYTES):
