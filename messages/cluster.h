@@ -299,6 +299,14 @@ struct ContentCounts {
   DFS_FIELDS(live, live_bytes, dead, dead_bytes)
 };
 
+// The compressed content of a pool, with history and snapshots. The bytes are those of one copy.
+struct PoolSavings {
+  std::string pool;
+  uint64_t stored_bytes = 0;
+  uint64_t saved_bytes = 0;  // it would take so much more without compression
+  DFS_FIELDS(pool, stored_bytes, saved_bytes)
+};
+
 // What the process of a head refused at its sockets, before any actor saw it, since it started.
 struct SocketRefusals {
   uint64_t connections = 0;   // of keys that are not let in
@@ -384,11 +392,16 @@ struct ClusterStatus {
   std::vector<HealthFinding> findings = {};  // the most severe first
   std::vector<MachineStatus> machines = {};  // by name
   FileTroubles troubled_files = {};
+  std::vector<PoolSavings> savings = {};  // of the pools that have compressed content
+  PoolSavings savings_of(const std::string& pool) const {
+    const auto found = std::ranges::find(savings, pool, &PoolSavings::pool);
+    return found == savings.end() ? PoolSavings{pool} : *found;
+  }
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
               freshness, content, authentication, denied, secure, refused, endings, archive,
               incarnation, mounts, unsaved_keys, may_fail, maintenance, gateways, warnings, vault,
-              findings, machines, troubled_files)
+              findings, machines, troubled_files, savings)
 };
 
 // `stale`: answered by any head, from what it knows.

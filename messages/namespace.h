@@ -79,15 +79,21 @@ struct StatReply {
   std::vector<std::string> xattrs = {};    // names of its extended attributes (xattrs.h)
   Ino parent = 0;                          // for LookUp: the directory of its first name
   OpenPermit permit = {};                  // for a LookUp that names a mount
-  DFS_MESSAGE(StatReply, info, freshness, acl, default_acl, retention_ms, xattrs, parent, permit)
+  // These two answer `measures`. 0 also means that the heads do not tell.
+  uint64_t blocks = 0;       // of a file that is one object
+  uint64_t saved_bytes = 0;  // of one copy, by compression
+  static constexpr size_t kFieldsWrittenAlways = 8;
+  DFS_MESSAGE(StatReply, info, freshness, acl, default_acl, retention_ms, xattrs, parent, permit,
+              blocks, saved_bytes)
 };
 struct Stat {
   std::string path;
   bool stale = false;  // any head may answer, from what it knows
   Moment at = {};
+  bool measures = false;  // the answer tells how the content is stored
   using Reply = StatReply;
   const char* invalid() const { return bad_path(path); }
-  DFS_MESSAGE(Stat, path, stale, at)
+  DFS_MESSAGE(Stat, path, stale, at, measures)
 };
 
 struct ListEntry {
@@ -415,9 +421,8 @@ struct OpenFile {
   bool locates = false;
   // The asker reads packs. Else the head fetches their bytes, and answers `busy` until it has them.
   bool packs = false;
-  bool codes = false;  // the asker reads shards; else a node joins them (kWholeBand)
-  bool frames =
-      false;  // the asker reads framed and compressed objects; else they are `unsupported`
+  bool codes = false;   // the asker reads shards; else a node joins them (kWholeBand)
+  bool frames = false;  // the asker reads frames; else content with them is `unsupported`
   using Reply = OpenFileReply;
   const char* invalid() const { return bad_path(path); }
   DFS_MESSAGE(OpenFile, path, stale, at, slices, locates, packs, codes, frames)

@@ -103,6 +103,7 @@ Task<Result<UsageOfPools>> usage_of_pools(Client& client) {
   for (const PoolView& pool : map.pools) {
     all.pools.push_back(usage_in(map, pool, held));
     all.pools.back().free_bytes = free_space_of(status, pool).content_bytes;
+    all.pools.back().saved_bytes = status.savings_of(pool.name).saved_bytes;
   }
   co_return all;
 }

@@ -13,7 +13,8 @@ struct PoolUsage {
   uint64_t content_bytes = 0;  // of one copy, with history and snapshots
   uint64_t disk_bytes = 0;     // with copies and parity
   uint64_t free_bytes = 0;     // content that still fits; pools on the same disks share it
-  DFS_FIELDS(pool, content_bytes, disk_bytes, free_bytes)
+  uint64_t saved_bytes = 0;    // without compression, `content_bytes` would be so much more
+  DFS_FIELDS(pool, content_bytes, disk_bytes, free_bytes, saved_bytes)
 };
 struct UsageOfPools {
   std::vector<PoolUsage> pools;
@@ -22,7 +23,7 @@ struct UsageOfPools {
 };
 // Asks all nodes at once, and waits 3 s for them.
 Task<Result<UsageOfPools>> usage_of_pools(Client& client);
-// `held` has the digests of all nodes. It leaves `free_bytes` out.
+// `held` has the digests of all nodes. It leaves `free_bytes` and `saved_bytes` out.
 PoolUsage usage_in(const ClusterMap& map, const PoolView& pool, const std::vector<Digest>& held);
 
 // Bytes are those of one copy.

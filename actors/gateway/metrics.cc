@@ -309,6 +309,15 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
     text.add({{"pool", pool.name}, {"to", "read"}}, redundancy.nodes_to_read());
     text.add({{"pool", pool.name}, {"to", "write"}}, redundancy.nodes_for(pool.min_copies));
   }
+  text.begin("zdfs_pool_compressed_bytes", Kind::gauge,
+             "Bytes that the compressed content takes, one copy of each");
+  for (const PoolView& pool : status.pools) {
+    text.add({{"pool", pool.name}}, static_cast<double>(status.savings_of(pool.name).stored_bytes));
+  }
+  text.begin("zdfs_pool_saved_bytes", Kind::gauge, "Bytes that compression saves, of one copy");
+  for (const PoolView& pool : status.pools) {
+    text.add({{"pool", pool.name}}, static_cast<double>(status.savings_of(pool.name).saved_bytes));
+  }
   counter("zdfs_denied_total", "Requests that the answering head refused for want of a right",
           status.denied);
   counter("zdfs_refused_connections_total", "Connections of unknown keys",

@@ -226,6 +226,7 @@ dfs_library(dfs_monitor
   settings/role_users.cc
   settings/setting_requests.cc
   tallies/object_uses.cc
+  tallies/savings.cc
   tallies/space_report.cc
   tallies/tallies.cc
   tallies/tree_tallies.cc

@@ -15,6 +15,7 @@
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/recovery/holdings.h"
 #include "actors/monitor/secrets/key_copies.h"
+#include "actors/monitor/tallies/savings.h"
 #include "actors/replica/laggards.h"
 
 namespace dfs {
@@ -201,6 +202,7 @@ Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Re
   if (!content) return content.error();
   const ContentRow counts = content->value_or(ContentRow());
   status.content = {counts.live, counts.live_bytes, counts.dead, counts.dead_bytes};
+  DFS_VALUE(status.savings, savings_of_pools(rows, head_.cluster));
   status.secure = head_.settings.secure;
   if (head_.replica.level() >= kServersLevel) {
     DFS_VALUE(status.unsaved_keys, are_unsaved(rows, head_.settings.head_keys));

@@ -151,6 +151,15 @@ std::string tally_text(const char* what, const BlockTally& tally) {
          human_bytes(tally.bytes);
 }
 
+PoolSavings savings_of_all(const ClusterStatus& status) {
+  PoolSavings all;
+  for (const PoolSavings& pool : status.savings) {
+    all.stored_bytes += pool.stored_bytes;
+    all.saved_bytes += pool.saved_bytes;
+  }
+  return all;
+}
+
 std::string tally_json(const BlockTally& tally) {
   return JsonLine().add("blocks", tally.blocks).add("bytes", tally.bytes).str();
 }
@@ -207,7 +216,13 @@ std::vector<std::string> space_notes(const ClusterStatus& status,
   if (packing.packs != 0) {
     notes.push_back("packs    " + human_bytes(packing.pack_bytes) + " of the content is in " +
                     counted(packing.packs, "pack") + "; small files use " +
-                    human_bytes(packing.member_bytes) + " of that, see dfsctl packs");
+                    human_bytes(packing.member_bytes - packing.saved_bytes) +
+                    " of that, see dfsctl packs");
+  }
+  if (const PoolSavings all = savings_of_all(status); all.saved_bytes != 0) {
+    notes.push_back("saved    " + human_bytes(all.saved_bytes) +
+                    " by compression: " + human_bytes(all.stored_bytes + all.saved_bytes) +
+                    " is stored in " + human_bytes(all.stored_bytes) + ", see dfsctl pool list");
   }
   if (status.archive.kept) {
     notes.push_back("archive  " + human_bytes(status.archive.bytes) +
@@ -242,9 +257,12 @@ std::string space_json(const ClusterStatus& status, const std::optional<SpaceRep
   line.add("objects_dead", status.content.dead);
   line.add("objects_dead_bytes", status.content.dead_bytes);
   line.add("archive_bytes", status.archive.bytes);
+  if (const PoolSavings all = savings_of_all(status); all.saved_bytes != 0) {
+    line.add("compressed_bytes", all.stored_bytes).add("saved_bytes", all.saved_bytes);
+  }
   if (packing.packs != 0) {
     line.add("packs", packing.packs).add("packs_bytes", packing.pack_bytes);
-    line.add("packs_used_bytes", packing.member_bytes);
+    line.add("packs_used_bytes", packing.member_bytes - packing.saved_bytes);
   }
   if (report) {
     line.add("files_bytes", report->files + report->small_files);

@@ -91,9 +91,17 @@ async function makes_a_pool_for_a_folder(person) {
   assert.equal(await page.getByRole("radio").count(), 4);
   await page.getByRole("radio", { name: /Code 2\+1 · room for .* if 1 machine fails/ })
     .press("Space");
+  await page.getByLabel("Compress new files").press("Space");
   await look_at(person, "pool");
   await press(person, "Create");
   await page.getByRole("row", { name: pool }).getByText("2+1").waitFor();
+  const compressed = page.getByRole("row", { name: pool }).getByText("compressed");
+  await compressed.waitFor();
+  await page.getByRole("columnheader", { name: "Saved by compression" }).waitFor();
+  await press(person, `Change: ${pool}`);
+  await page.getByLabel("Compress new files").press("Space");
+  await press(person, "Save");
+  await compressed.waitFor({ state: "detached" });
 
   await person.go("/files");
   await press(person, "New folder");

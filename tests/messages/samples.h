@@ -30,6 +30,8 @@ void make_up(const std::string& name, T& value) {
     value = {2, 1};
   } else if constexpr (std::is_same_v<T, ShardHint>) {
     value = {{2, 1}, 1, 5000, 7, {1, 2, 3}};
+  } else if constexpr (std::is_same_v<T, Compression>) {
+    value = {Compression::kZstd, 4096, 1000};
   } else if constexpr (Fielded<T>) {
     T::each_field(value, [](const char* field_name, auto& field) { make_up(field_name, field); });
   } else if constexpr (detail::IsVector<T>::value) {
@@ -122,6 +124,16 @@ inline void give_special_values(PackObjects& request) {
 }
 inline void give_special_values(FinishMove& request) {
   request.stored = {Layout{1, kBlockBytesMin, {1}, {}}};
+}
+inline void give_special_values(FinishRewrite& request) {
+  request.stored = {Layout{1, kBlockBytesMin, {1}, {}}};
+  request.size = 4096;
+  request.stored.seal = {Cipher::aes_256_gcm,
+                         Blob{std::string(kWrapBytes + kKeyBytes, 'k')},
+                         7,
+                         0,
+                         true,
+                         {Compression::kZstd, 4096, 1000}};
 }
 inline void give_special_values(OpenPack& request) {
   request.key.bytes.assign(kKeyBytes, 'k');

@@ -82,8 +82,11 @@ Task<Result<TransferReport>> Download::fetch() {
     co_return Error{Code::conflict, path_ + " is at version " + std::to_string(info_.version) +
                                         " and not at " + std::to_string(expected) + " any more"};
   }
+  // Only the cache needs whole parts of a plain object.
+  const bool is_bare = info_.object != 0 && !opened.seal.changes_bytes() &&
+                       transfer_.options.cache == CacheUse::none;
   by_slices_ = info_.sliced || opened.seal.compression.is_set() ||
-               (opened.seal.framed && is_small_read(transfer_.options, info_));
+               ((opened.seal.framed || is_bare) && is_small_read(transfer_.options, info_));
   if (!by_slices_ && info_.object != 0) seal_ = opened.seal;
   stored_ = seal_.encrypted_size(info_.size);
   choose_range();

@@ -5,9 +5,11 @@ import { ask_for, field, select, text_field } from "./dialog.js";
 import { h } from "./dom.js";
 import { bytes } from "./format.js";
 import { notice, tick_field, with_hint } from "./forms.js";
+import { format_changes, format_fields } from "./pool_format.js";
 import { t } from "./text.js";
 import { toast } from "./toast.js";
 
+const usual_format = { compress: false, frames: true };
 const choices_for = (disk_class) => get(address("pool-choices", "", { disk_class }));
 const name_of_choice = ({ code, replicas }) =>
   (code ? t("choice_code", { code }) : t("choice_copies", { n: replicas }));
@@ -45,11 +47,12 @@ export async function create_pool() {
     fields: [text_field("pool", t("pool_name")),
       first.classes.length > 1 && field(t("disk_class"), classes),
       h("fieldset", {}, h("legend", {}, t("protection")), list),
-      with_hint(tick_field("encrypted", t("encrypt_pool")), t("encrypt_pool_text"))],
-    send: async ({ pool, protection, disk_class = "", encrypted }) => {
+      with_hint(tick_field("encrypted", t("encrypt_pool")), t("encrypt_pool_text")),
+      ...format_fields(usual_format)],
+    send: async ({ pool, protection, disk_class = "", encrypted, ...format }) => {
       if (!protection) throw new Error(t("choice_none"));
       await put(address(`pools/${encodeURIComponent(pool)}`), { disk_class,
-        encrypted: Boolean(encrypted),
+        encrypted: Boolean(encrypted), ...format_changes(usual_format, format),
         ...protection.includes("+") ? { code: protection } : { replicas: Number(protection) } });
       return pool;
     } });

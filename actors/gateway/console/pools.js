@@ -6,6 +6,7 @@ import { h } from "./dom.js";
 import { bytes } from "./format.js";
 import { icon } from "./icons.js";
 import { create_pool } from "./new_pool.js";
+import { format_changes, format_fields } from "./pool_format.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
 import { seldom } from "./views.js";
@@ -13,7 +14,7 @@ import { seldom } from "./views.js";
 const copies_max = 3;
 
 export async function pools_view(signal, again) {
-  const { pools } = await get(address("cluster"), signal);
+  const { pools, savings } = await get(address("cluster"), signal);
   const usage = seldom(address("usage/pools"), signal, again);
   const size = (key) => ({ name }) => {
     const own = usage?.pools.find(({ pool }) => pool === name);
@@ -26,8 +27,11 @@ export async function pools_view(signal, again) {
   return [tools, table(t("pools"), [
     [t("pool"), (pool) => [h("b", {}, pool.name), " ",
       pool.encrypted && h("span", { class: "pill good" }, t("encrypted")),
+      pool.compress && h("span", { class: "pill good" }, t("pool_compressed")),
       pool.retired && h("span", { class: "pill" }, t("pool_retired"))]],
     [t("pool_content"), size("content_bytes")],
+    ...savings.length > 0 || pools.some((pool) => pool.compress)
+      ? [[t("pool_saved"), size("saved_bytes")]] : [],
     [t("pool_on_disks"), size("disk_bytes")],
     [t("free_space"), size("free_bytes")],
     [t("copies"), ({ replicas, code }) => code?.data
@@ -38,7 +42,8 @@ export async function pools_view(signal, again) {
     [t("groups_word"), (pool) => pool.groups],
     [t("actions"), (pool) => h("div", { class: "row-actions" }, button("change", change, pool),
       pool !== pools[0] && !pool.retired && button("retire", retire, pool))],
-  ], pools, (pool) => `${pool.name} ${pool.replicas} ${pool.min_copies}`),
+  ], pools, (pool) => [pool.name, pool.replicas, pool.min_copies, pool.compress,
+    pool.frames].join(" ")),
   h("p", { class: "faint" }, t("pool_use_text"),
     usage?.silent.length > 0 && ` ${t("pool_use_silent")}`)];
 }
@@ -54,8 +59,9 @@ async function change(pool, again) {
     max: coded ? pool.replicas : copies_max, required: true, value: pool[name] });
   await ask_for({ title: `${t("pool")}: ${pool.name}`, text: t("pool_text"), button: t("save"),
     fields: [...coded ? [] : [field(t("copies"), count("replicas"))],
-      field(t("copies_to_write"), count("min_copies"))],
-    send: ({ replicas, min_copies }) => patch(address(`pools/${encodeURIComponent(pool.name)}`),
-      { replicas: Number(replicas ?? 0), min_copies: Number(min_copies) }) });
+      field(t("copies_to_write"), count("min_copies")), ...format_fields(pool)],
+    send: ({ replicas, min_copies, ...format }) => patch(
+      address(`pools/${encodeURIComponent(pool.name)}`), { replicas: Number(replicas ?? 0),
+        min_copies: Number(min_copies), ...format_changes(pool, format) }) });
   again();
 }

@@ -70,7 +70,9 @@ struct NewPoolOrder {
   std::string code;        // "4+2"; empty: copies
   std::string disk_class;  // empty: every disk
   bool encrypted = false;
-  DFS_FIELDS(replicas, code, disk_class, encrypted)
+  std::string compress = {};  // "on" or "off"; empty: off
+  std::string frames = {};    // likewise; empty: on if it encrypts or compresses
+  DFS_FIELDS(replicas, code, disk_class, encrypted, compress, frames)
 };
 
 // What a folder itself says about pools.

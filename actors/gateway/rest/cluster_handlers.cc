@@ -75,13 +75,6 @@ Answered break_lock(Call call) {
   co_return answer_of(DFS_AWAIT(call.client().break_lock(lock)));
 }
 
-Answered change_pool(Call call) {
-  DFS_AWAIT_VALUE(const PoolOrder order, body_as<PoolOrder>(call));
-  SetPool request{call.name, false, order.replicas, order.min_copies};
-  request.disk_class = order.disk_class;
-  co_return answer_of(DFS_AWAIT(call.client().set_pool(request)));
-}
-
 Answered drain_node(Call call) {
   return change_node(std::move(call), NodeAction::drain);
 }

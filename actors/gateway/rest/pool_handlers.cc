@@ -1,12 +1,24 @@
-// New pools, and which folders use them. The heads judge who may ask.
+// Pools, and which folders use them. The heads judge who may ask.
 #include "actors/client/ask.h"
 #include "actors/client/maintenance.h"
 #include "actors/client/usage.h"
 #include "actors/gateway/rest/admin_views.h"
 #include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/views.h"
 #include "messages/path_text.h"
 
 namespace dfs::gateway {
+
+namespace {
+
+Result<PoolSwitch> pool_switch_in(const std::string& name, const std::string& word) {
+  if (word.empty()) return PoolSwitch::as_it_is;
+  if (word == "on") return PoolSwitch::on;
+  if (word == "off") return PoolSwitch::off;
+  return Error{Code::invalid, name + R"( must be "on" or "off")"};
+}
+
+}  // namespace
 
 Answered list_pool_choices(Call call) {
   DFS_AWAIT_VALUE(const ClusterStatus status, call.client().status());
@@ -23,6 +35,8 @@ Answered create_pool(Call call) {
   SetPool request{call.name, true, order.replicas};
   request.encrypted = order.encrypted;
   request.disk_class = order.disk_class;
+  DFS_CO_VALUE(request.compress, pool_switch_in("compress", order.compress));
+  DFS_CO_VALUE(request.frames, pool_switch_in("frames", order.frames));
   if (!order.code.empty()) {
     DFS_CO_VALUE(request.code, parse_code(order.code));
   }
@@ -32,6 +46,15 @@ Answered create_pool(Call call) {
   if (made.code() == Code::too_few_nodes) made.error().code = Code::conflict;
   if (!made) co_return made.error();
   co_return json_response(*made, 201);
+}
+
+Answered change_pool(Call call) {
+  DFS_AWAIT_VALUE(const PoolOrder order, body_as<PoolOrder>(call));
+  SetPool request{call.name, false, order.replicas, order.min_copies};
+  request.disk_class = order.disk_class;
+  DFS_CO_VALUE(request.compress, pool_switch_in("compress", order.compress));
+  DFS_CO_VALUE(request.frames, pool_switch_in("frames", order.frames));
+  co_return answer_of(DFS_AWAIT(call.client().set_pool(request)));
 }
 
 Answered retire_pool(Call call) {

@@ -270,7 +270,7 @@ constexpr std::array kRoutes = {
     Route{"PUT", "/api/v1/quotas", DFS_NAMED(set_quota), "set or remove a quota", "",
           schema_of<QuotaOrder>, schema_of<SetQuotaReply>},
     Route{"PATCH", "/api/v1/pools/{pool}", DFS_NAMED(change_pool),
-          "change the copies or the disks of a pool", "", schema_of<PoolOrder>,
+          "change the copies, the disks or the format of a pool", "", schema_of<PoolOrder>,
           schema_of<SetPoolReply>},
     Route{"DELETE", "/api/v1/locks/{lock}", DFS_NAMED(break_lock), "break a lock", "", nullptr,
           schema_of<ReleaseLockReply>},

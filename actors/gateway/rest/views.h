@@ -335,7 +335,9 @@ struct PoolOrder {
   uint32_t replicas = 0;  // 0: as it is
   uint32_t min_copies = 0;
   std::string disk_class = {};  // empty: as it is; "any": every disk
-  DFS_FIELDS(replicas, min_copies, disk_class)
+  std::string compress = {};    // "on" or "off"; empty: as it is
+  std::string frames = {};      // likewise
+  DFS_FIELDS(replicas, min_copies, disk_class, compress, frames)
 };
 
 struct ListedBucket {

@@ -174,7 +174,9 @@ Result<void> SpaceCount::count_unread() {
   if (!object) return {};  // it died meanwhile
   if (scope_ == Scope::snapshots && object->uses > 0) return {};
   if (is_small_object(id)) {
-    add(named, holder, object->pack != 0 ? Place::nodes : Place::heads);
+    const uint64_t saved = saved_by_frames(object->size, object->frames);
+    const uint64_t stored = saved == 0 ? named : named - named * saved / object->size;
+    add(stored, holder, object->pack != 0 ? Place::nodes : Place::heads);
     return {};
   }
   add(object->size, holder);

@@ -51,6 +51,21 @@ struct TallyRow {
   bool is_empty() const { return (files | bytes | others | other_bytes | directories | data) == 0; }
 };
 
+// The live compressed objects whose layout begins with a group, or the packs of a pool that have
+// compressed members.
+struct SavingsRow {
+  static constexpr bool kVersioned = false;
+  int64_t stored = 0;
+  int64_t saved = 0;
+  bool operator==(const SavingsRow&) const = default;
+  DFS_FIELDS(stored, saved)
+
+  void add(const SavingsRow& other, int sign = 1) {
+    stored += sign * other.stored;
+    saved += sign * other.saved;
+  }
+};
+
 // Counts at most `limit` more rows from before the tallies, or passes on the uses of late indexes.
 // Answered by Pruned.
 struct BuildTallies {
@@ -64,6 +79,9 @@ inline constexpr const char* kTotals = "tally-all";
 inline constexpr const char* kTallies = "tally/";
 inline constexpr const char* kRanks = "tally-rank/";
 inline constexpr const char* kLateIndexes = "tally-late/";
+inline constexpr const char* kSavings = "tally-saved-";  // the prefix of the next two
+inline constexpr const char* kGroupSavings = "tally-saved-group/";
+inline constexpr const char* kPackSavings = "tally-saved-packs/";
 
 inline std::string tally(Ino directory) {
   return numbered(kTallies, directory);

@@ -15,13 +15,15 @@ struct UsedObject {
   ObjectId pack = 0;
   uint64_t uses = 0;
   uint64_t used_bytes = 0;
-  DFS_FIELDS(state, size, pack, uses, used_bytes)
+  MemberFrames frames;
+  DFS_FIELDS(state, size, pack, uses, used_bytes, frames)
 };
 
 Result<void> add_used_bytes(TotalsRow& totals, ObjectId id, const std::string& row, int sign) {
   DFS_VALUE(const UsedObject object, decode<UsedObject>(row));
   if (object.state != ObjectState::live || object.uses == 0) return {};
-  const auto bytes = static_cast<int64_t>(object.size != 0 ? object.size : object.used_bytes);
+  const uint64_t stored = object.size - saved_by_frames(object.size, object.frames);
+  const auto bytes = static_cast<int64_t>(stored != 0 ? stored : object.used_bytes);
   (is_small_object(id) && object.pack == 0 ? totals.on_heads : totals.on_nodes) += sign * bytes;
   return {};
 }

@@ -83,7 +83,8 @@ Result<SpaceReport> space_report(Rows& rows, const TotalsRow& totals,
   DFS_VALUE(const auto content, rows.get<ContentRow>(keys::content()));
   DFS_VALUE(const PackingRow packing, packing_of(rows));
   const uint64_t all_on_nodes = content.value_or(ContentRow()).live_bytes -
-                                packing.state.pack_bytes + packing.state.member_bytes;
+                                packing.state.pack_bytes + packing.state.member_bytes -
+                                packing.state.saved_bytes;
   const uint64_t past = at_least_zero(static_cast<int64_t>(all_on_nodes) - totals.on_nodes);
   const uint64_t small_past = at_least_zero(totals.all_on_heads - totals.on_heads);
   SpaceReport report;

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/tallies/savings.h"
 
 namespace dfs {
 
@@ -119,6 +120,7 @@ Result<void> Tallies::finish() {
   DFS_CHECK(uses_.drop_erased_indexes());
   DFS_CHECK(uses_.store());
   DFS_CHECK(uses_.count_bytes());
+  DFS_CHECK(count_savings(rows_));
   rows_.put(keys::kTotals, totals_);
   return {};
 }

@@ -1,4 +1,5 @@
 
+#include "actors/monitor/tallies/savings.h"
 #include "actors/monitor/tree/inode_rules.h"
 #include "actors/monitor/tree/operations.h"
 
@@ -22,7 +23,16 @@ Result<StatReply> stat_of(Rows& rows, Found found, const Requester& who) {
 Result<StatReply> stat(Rows& rows, const Stat& request, const Requester& who) {
   DFS_CHECK(check_within(who, request.path));
   DFS_VALUE(Found found, find(rows, request.path, who));
-  return stat_of(rows, std::move(found), who);
+  FileMeasure measure;
+  if (request.measures) {
+    DFS_VALUE(measure, measure_file(rows, found.inode.slices));
+    if (!may(who, found.inode, kMayRead)) measure.saved_bytes = 0;  // it tells of the content
+  }
+  DFS_VALUE(StatReply reply, stat_of(rows, std::move(found), who));
+  if (measure.blocks != 0) reply.info.block_bytes = measure.block_bytes;
+  reply.blocks = measure.blocks;
+  reply.saved_bytes = measure.saved_bytes;
+  return reply;
 }
 
 }  // namespace dfs

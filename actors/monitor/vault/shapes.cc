@@ -69,9 +69,10 @@ Result<void> give_own_groups(VersionedRows& rows, const ClusterView& cluster,
   if (cluster.pool_named(name) != nullptr) name += "-" + std::to_string(stand_in.id);
   rows.put(keys::pool(name), stand_in);
   shapes.stand_ins.push_back({stand_in.id, pool.id});
-  const KeyId key = pool.key;
   pool = wanted.pool;
-  pool.key = key;
+  pool.key = stand_in.key;
+  pool.frames = stand_in.frames;
+  pool.compress = stand_in.compress;
   pool.groups = bands;
   pool.retired = false;
   return {};

@@ -18,6 +18,7 @@ void print_packing(Context& context, const Packing& state) {
     line.add("resident_bytes_max", state.resident_bytes_max);
     line.add("members", state.members).add("member_bytes", state.member_bytes);
     line.add("packs", state.packs).add("pack_bytes", state.pack_bytes);
+    line.add("saved_bytes", state.saved_bytes);
     return context.print(line.add("to_rewrite", state.to_rewrite).str());
   }
   if (!state.on) return context.print("packs are off; turn them on with: dfsctl packs on");
@@ -33,6 +34,9 @@ void print_packing(Context& context, const Packing& state) {
                   human_bytes(state.resident_bytes_max));
   }
   row("small objects in packs      ", state.members, state.member_bytes);
+  if (state.saved_bytes != 0) {
+    context.print("saved by compression        " + human_bytes(state.saved_bytes));
+  }
   row("packs                       ", state.packs, state.pack_bytes);
   context.print("packs to rewrite            " + std::to_string(state.to_rewrite));
 }

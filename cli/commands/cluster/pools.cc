@@ -12,11 +12,28 @@ namespace dfs::cli {
 
 namespace {
 
+// What compression saves is in the status. The list must work without it.
+ClusterStatus status_if_known(Context& context) {
+  auto status =
+      context.session().run<ClusterStatus>([](Client& client) { return client.status(); });
+  return status ? std::move(*status) : ClusterStatus();
+}
+
+std::string pool_json(const PoolView& pool, const PoolSavings& savings) {
+  JsonLine more;
+  more.add("compressed_bytes", savings.stored_bytes).add("saved_bytes", savings.saved_bytes);
+  std::string own = to_json(pool);
+  own.back() = ',';
+  return own + more.str().substr(1);
+}
+
 int list_pools(Context& context) {
   auto map = context.session().run<ClusterMap>([](Client& client) { return client.map(); });
   if (!map) return context.fail("", map.error());
+  const ClusterStatus status = status_if_known(context);
   if (context.json()) {
-    for (const PoolView& pool : map->pools) context.print(to_json(pool));
+    for (const PoolView& pool : map->pools)
+      context.print(pool_json(pool, status.savings_of(pool.name)));
     return context.status();
   }
   using Align = TextTable::Align;
@@ -29,6 +46,12 @@ int list_pools(Context& context) {
                                             {"ENCRYPTED"},
                                             {"CLASS"}};
   if (coded) columns.push_back({"CODE"});
+  const bool framed = std::ranges::any_of(map->pools, &PoolView::frames);
+  if (framed) columns.push_back({"FORMAT"});
+  if (!status.savings.empty()) {
+    columns.push_back({"COMPRESSED", Align::right});
+    columns.push_back({"SAVED", Align::right});
+  }
   TextTable table(columns);
   for (const PoolView& pool : map->pools) {
     std::vector<std::string> row = {
@@ -39,6 +62,12 @@ int list_pools(Context& context) {
         pool.encrypted ? "yes" : "no",
         printable(pool.disk_class.empty() ? std::string(kAnyClass) : pool.disk_class)};
     if (coded) row.push_back(pool.code.is_set() ? pool.code.text() : "-");
+    if (framed) row.push_back(pool.compress ? "zstd" : pool.frames ? "frames" : "-");
+    if (!status.savings.empty()) {
+      const PoolSavings savings = status.savings_of(pool.name);
+      row.push_back(human_bytes(savings.stored_bytes));
+      row.push_back(human_bytes(savings.saved_bytes));
+    }
     table.add(std::move(row));
   }
   std::string text = table.str();
@@ -47,14 +76,36 @@ int list_pools(Context& context) {
   return context.status();
 }
 
+struct SwitchFlags {
+  bool on = false;
+  bool off = false;
+  PoolSwitch value() const {
+    return on ? PoolSwitch::on : off ? PoolSwitch::off : PoolSwitch::as_it_is;
+  }
+};
+
 struct PoolOptions {
   SetPool request;
   std::string code;
   std::string vault;
+  SwitchFlags compress;
+  SwitchFlags frames;
 };
+
+// A head of an earlier release ignores both switches.
+Result<void> check_pool_has_frames(Context& context, PoolId id) {
+  DFS_VALUE(const ClusterMap map,
+            context.session().run<ClusterMap>([](Client& client) { return client.map(); }));
+  if (const PoolView* const pool = find_pool(map.pools, id); pool && pool->frames) return {};
+  return {Code::unsupported,
+          "the pool has neither compression nor frames, because the heads are too old; upgrade "
+          "them, and then use dfsctl pool set"};
+}
 
 int set_pool(Context& context, const PoolOptions& options) {
   SetPool request = options.request;
+  request.compress = options.compress.value();
+  request.frames = options.frames.value();
   if (!options.code.empty()) {
     const Result<ErasureCode> code = parse_code(options.code);
     if (!code) return context.fail("--code", Error{Code::usage, code.error().text});
@@ -71,6 +122,12 @@ int set_pool(Context& context, const PoolOptions& options) {
     if (choice.left_out) {
       context.say("mv and cp leave content in this pool; dfsctl pool move gets it into the vault");
     }
+  }
+  if (options.compress.on || options.frames.on) {
+    const Result<void> taken = check_pool_has_frames(context, reply->id);
+    if (!taken) return context.fail(request.name, taken.error());
+    context.say("clients of release 0.4.0 and older cannot read content in this format");
+    if (!request.create) context.say("existing content gets it with: dfsctl pool move PATH");
   }
   if (context.json()) {
     JsonLine line;
@@ -248,6 +305,14 @@ void add_pool_options(Command command, bool create) {
   command.option("--class", pool.disk_class, "use only such disks, for example ssd; or any");
   command.flag("--encrypted", pool.encrypted,
                "clients encrypt what they put from now on; nothing takes that back");
+  Option compress =
+      command.flag("--compress", options.compress.on, "clients compress what they put from now on");
+  command.flag("--no-compress", options.compress.off, "they do not").excludes(compress);
+  Option frames = command.flag("--frames", options.frames.on,
+                               "fast small reads of encrypted files; a new encrypted pool has it");
+  command.flag("--no-frames", options.frames.off, "the format that clients up to 0.4.0 can read")
+      .excludes(frames)
+      .excludes(compress);
   command.option("--vault", options.vault, "off: the vault leaves its content out")
       .one_of({"on", "off"});
 }

@@ -97,15 +97,22 @@ std::string places_tables(const Places& places) {
   return blocks.str() + "\n" + nodes.str();
 }
 
-std::string content_of(const InodeInfo& info) {
+uint64_t compressed_bytes_of(const StatReply& file) {
+  return file.info.size - file.info.holes - file.saved_bytes;
+}
+
+std::string content_of(const StatReply& file) {
+  const InodeInfo& info = file.info;
   if (info.size == 0) return "empty";
   const std::string how = info.encrypted ? ", encrypted" : "";
   if (info.sliced) {
     return "in slices" + (info.holes > 0 ? ", " + human_bytes(info.holes) + " in holes" : "") + how;
   }
   if (info.object == 0) return "kept with the name, on the heads" + how;
+  // Heads of earlier releases do not count the blocks, and have no frames.
   const uint64_t stored = info.encrypted ? sealed_bytes(info.size) : info.size;
-  const uint64_t count = (stored + info.block_bytes - 1) / info.block_bytes;
+  const uint64_t count =
+      file.blocks != 0 ? file.blocks : (stored + info.block_bytes - 1) / info.block_bytes;
   return counted(count, "block") + " of " + human_bytes(info.block_bytes) + ", object " +
          std::to_string(info.object) + how;
 }
@@ -120,7 +127,8 @@ std::string owner_text(Context& context, const InodeInfo& info, bool numeric) {
   return text("uid", info.uid, user) + ", " + text("gid", info.gid, group);
 }
 
-void print_info(Context& context, const std::string& path, const InodeInfo& info, bool numeric) {
+void print_info(Context& context, const std::string& path, const StatReply& file, bool numeric) {
+  const InodeInfo& info = file.info;
   context.print("path      " + context.shown(path));
   const bool link = info.type == FileType::link;
   context.print(std::string("type      ") + (link ? "symbolic link" : name_of(info.type)) + ", " +
@@ -140,7 +148,10 @@ void print_info(Context& context, const std::string& path, const InodeInfo& info
   context.print("crc32c    " + (info.crc32c_known ? hex32(info.crc32c)
                                 : info.sliced     ? "unknown; dfsctl checksum reads it"
                                                   : "unknown since the heads were lost"));
-  context.print("content   " + content_of(info));
+  context.print("content   " + content_of(file));
+  if (file.saved_bytes == 0) return;
+  context.print("stored    " + human_bytes(compressed_bytes_of(file)) +
+                " before replication; compression saves " + human_bytes(file.saved_bytes));
 }
 
 // What is promised of the file, and what the nodes hold of it.
@@ -176,8 +187,11 @@ std::string in_a_row(const std::vector<std::string>& names) {
 void stat_one(Context& context, const StatOptions& options, const std::string& text) {
   auto path = normal_path(text);
   if (!path) return (void)context.fail(text, path.error());
-  const auto reply = context.look_at(*path, context.at);
+  const auto reply = context.session().run<StatReply>([&](Client& client) {
+    return client.stat(Stat{*path, context.stale, context.at, true});
+  });
   if (!reply) return (void)context.fail(*path, reply.error());
+  context.note(reply->freshness);
   const InodeInfo* const info = &reply->info;
   const bool locate = options.blocks && info->type == FileType::file;
   std::vector<BlockLocation> located;
@@ -198,6 +212,10 @@ void stat_one(Context& context, const StatOptions& options, const std::string& t
     JsonLine line;
     context.add_entry_to(line.add("path", *path).add("name", base_name(*path)), *info);
     line.raw("xattrs", json_of(reply->xattrs));
+    if (reply->saved_bytes != 0) {
+      line.add("compressed_bytes", compressed_bytes_of(*reply))
+          .add("saved_bytes", reply->saved_bytes);
+    }
     context.add_freshness_to(line);
     if (locate) {
       line.add("copies_min", places.copies_min).raw("nodes", shares_json(places));
@@ -206,7 +224,7 @@ void stat_one(Context& context, const StatOptions& options, const std::string& t
     if (durability) line.raw("durability", durability_json(durability->file, durability->heads));
     return context.print(line.str());
   }
-  print_info(context, *path, *info, options.numeric);
+  print_info(context, *path, *reply, options.numeric);
   if (!reply->xattrs.empty()) context.print("xattrs    " + in_a_row(reply->xattrs));
   if (durability) {
     for (const auto& line : durability_lines(durability->file, durability->heads)) {

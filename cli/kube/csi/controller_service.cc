@@ -32,6 +32,11 @@ std::string parameter(const Parameters& all, const std::string& name) {
 Result<void> check_parameters(const Parameters& all, bool has_pool) {
   for (const auto& each : all) {
     if (each.first.starts_with(kSidecarPrefix) || (has_pool && each.first == "pool")) continue;
+    if (has_pool && each.first == "compress") {
+      return {Code::invalid,
+              "compression belongs to a pool; run dfsctl pool create NAME --compress, and give the "
+              "class the parameter pool"};
+    }
     return {Code::invalid, "the class has the unknown parameter " + each.first +
                                (has_pool ? "; the only one is pool" : "; it takes none")};
   }

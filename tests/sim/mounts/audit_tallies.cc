@@ -32,6 +32,7 @@ class Recount {
     count_bytes_on_heads();
     std::string wrong = check_objects();
     if (wrong.empty()) wrong = check_trees();
+    if (wrong.empty()) wrong = check_savings();
     const bool totals_agree = found_.on_nodes == stored_.on_nodes &&
                               found_.on_heads == stored_.on_heads &&
                               found_.all_on_heads == stored_.all_on_heads;
@@ -110,10 +111,31 @@ class Recount {
       } else if (row.uses > 0 && small_bytes_.contains(id)) {
         found_.on_heads += small_bytes_[id];
       } else if (row.uses > 0) {
-        found_.on_nodes += static_cast<int64_t>(row.size);
+        found_.on_nodes += static_cast<int64_t>(row.size - saved_by_frames(row.size, row.frames));
       }
     }
     return {};
+  }
+
+  std::string check_savings() {
+    std::map<std::string, int64_t> saved;
+    const auto packs = all_rows<PackRow>(table_, keys::kPacks);
+    for (const auto& [key, row] : all_rows<ObjectRow>(table_, {keys::kObject})) {
+      const Compression& own = row.seal.compression;
+      if (row.state != ObjectState::live) continue;
+      if (const auto pack = packs.find(keys::pack(row.pack)); pack != packs.end()) {
+        saved[keys::numbered(keys::kPackSavings, pack->second.pool)] +=
+            static_cast<int64_t>(saved_by_frames(row.size, row.frames));
+      } else if (own.bytes < own.plain_bytes && !row.groups.empty()) {
+        saved[keys::numbered(keys::kGroupSavings, row.groups.front())] +=
+            static_cast<int64_t>(own.plain_bytes - own.bytes);
+      }
+    }
+    for (const auto& [key, row] : all_rows<SavingsRow>(table_, keys::kSavings)) {
+      saved[key] -= row.saved;
+    }
+    std::erase_if(saved, [](const auto& each) { return each.second == 0; });
+    return saved.empty() ? "" : "the savings of compression are wrong";
   }
 
   std::string check_trees() {

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "actors/monitor/history/space_count.h"
+#include "actors/monitor/tallies/savings.h"
 #include "actors/monitor/tallies/space_report.h"
 #include "messages/encoding/json.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"
@@ -78,6 +79,30 @@ struct TalliedMachine : BucketMachine {
 }  // namespace
 
 TEST_SUITE("monitor") {
+  TEST_CASE("a file saves its share of each object, and too many slices are not measured") {
+    TalliedMachine machine;
+    ObjectRow object;
+    object.size = 1000;
+    object.block_bytes = kBlockBytesMin;
+    object.seal.compression = {Compression::kZstd, 5000, 1000};
+    ObjectRow index;
+    index.slices.assign(kMeasuredSlicesMax - 1, Slice{0, 1250, 7, 0});
+    Batch batch;
+    batch.put(keys::object(7), encode_row(object));
+    batch.put(keys::object(kIndexBit), encode_row(index));
+    REQUIRE(machine.table->write(batch, Durability::later).ok());
+    Rows rows(*machine.table);
+    const Slice whole{0, 5000, 7, 0};
+    const Slice many{0, 1, kIndexBit, 0};
+    CHECK(machine.must(measure_file(rows, {whole})).blocks == 1);
+    CHECK(machine.must(measure_file(rows, {whole})).saved_bytes == 4000);
+    CHECK(machine.must(measure_file(rows, {many})).saved_bytes == 1000 * index.slices.size());
+    CHECK(machine.must(measure_file(rows, {many, whole})).saved_bytes == 0);
+    Batch undo;
+    for (const ObjectId id : {ObjectId{7}, kIndexBit}) undo.erase(keys::object(id));
+    REQUIRE(machine.table->write(undo, Durability::later).ok());
+  }
+
   TEST_CASE("tallies: they say what a count of all inodes says") {
     TalliedMachine machine;
     machine.must(machine.make_dir("/films/new", true));
