@@ -20,6 +20,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
 # pylint: disable=wrong-import-position
 import compare  # noqa: E402
+import compressed_pool  # noqa: E402
 import encrypted_pool  # noqa: E402
 import head_rates  # noqa: E402
 import many_files  # noqa: E402
@@ -36,7 +37,8 @@ from support import MIB, status_field  # noqa: E402
 # pylint: enable=wrong-import-position
 
 MODULES = {"heads": head_rates, "security": security, "encrypted": encrypted_pool,
-           "gateway": through_gateway, "many": many_files, "spread": reads_from_all}
+           "gateway": through_gateway, "many": many_files, "spread": reads_from_all,
+           "compressed": compressed_pool}
 PARTS = ("large", "parallel", "small", "heal", *MODULES)
 
 

@@ -52,7 +52,10 @@ class Status:
 
 @functools.cache
 def _noise() -> bytes:
-    return random.Random(0).randbytes(NOISE_BYTES).replace(b"\0", b"\1")
+    """Its first half shrinks in a pool that compresses."""
+    noise = random.Random(0).randbytes(NOISE_BYTES).replace(b"\0", b"\1")
+    half = NOISE_BYTES // 2
+    return noise[:half].translate(bytes(range(64, 128)) * 4) + noise[half:]
 
 
 def content(data: int, size: int) -> bytes:

@@ -35,9 +35,9 @@ def secret_bytes(size, seed=0):
     return bytes(data)
 
 
-def encrypted_cluster(t, **options):
+def encrypted_cluster(t, *flags, **options):
     cluster = t.cluster(**options)
-    cluster.ctl("pool", "create", "safe", "--replicas", "2", "--encrypted")
+    cluster.ctl("pool", "create", "safe", "--replicas", "2", "--encrypted", *flags)
     cluster.ctl("mkdir", "/safe")
     cluster.ctl("setattr", "--pool", "safe", "/safe")
     return cluster
@@ -47,7 +47,7 @@ def put_all(cluster, directory):
     """A file of several blocks, one of a part of a block, and one that the heads keep."""
     files = {}
     for name, size in (("large", 3 * MIB + 4711), ("full-parts", 2 * (MIB - 16)),
-                       ("small", 5000), ("inline", 300)):
+                       ("full-framed-parts", 2 * (MIB - 2048)), ("small", 5000), ("inline", 300)):
         path = f"{directory}/{NAME}-{name}"
         files[path] = secret_bytes(size, len(files))
         cluster.put_bytes(files[path], path, "--block-size", "1M")
@@ -164,3 +164,22 @@ def exported_keys_bring_an_encrypted_pool_back(t):
     check_equal((info["size"], info["encrypted"]), (len(data), True), "what stat says")
     cluster.ctl("fsck", "/")
     check_equal(found_in(cluster, "", WORDS[:1]), set(), "content that is readable")
+
+
+@test
+@about_failures
+@keeps_history
+@without_keys
+def an_encrypted_pool_without_frames_says_nothing_and_comes_back(t):
+    cluster = encrypted_cluster(t, "--no-frames", storages=2)
+    files = put_all(cluster, "/safe")
+    for path, data in files.items():
+        check_equal(cluster.get_bytes(path), data, f"content of {path}")
+    check_equal(found_in(cluster, "storage", WORDS), set(), "what is readable on storage nodes")
+    full = f"/safe/{NAME}-full-parts"
+    check("2 blocks of" in cluster.ctl("stat", full).out, "a part has more than one tag")
+    cluster.ctl("pool", "export-key", "safe", "--output", t.path("keys"))
+    replace_heads(t, cluster, cluster.status()["cluster"])
+    cluster.wait_nodes("up", 2)
+    cluster.ctl("rebuild", "--nodes", "2", "--keys", t.path("keys"))
+    check_equal(cluster.get_bytes(full), files[full], "content after the rebuild")

@@ -118,6 +118,7 @@ def refuses_bad_input(driver):
     driver.give_secret()
     block = {"block": {}, "access_mode": {"mode": "SINGLE_NODE_WRITER"}}
     for more, words in (({"parameters": {"pol": "x"}}, "the only one is pool"),
+                        ({"parameters": {"compress": "true"}}, "belongs to a pool"),
                         ({"parameters": {"pool": "none"}}, "parameter pool"),
                         ({"volume_capabilities": [block]}, "volumeMode: Filesystem"),
                         ({"volume_capabilities": [capability(["log-file=/x"])]}, "use write-back"),
@@ -134,11 +135,15 @@ def refuses_bad_input(driver):
 
 def grows_copies_and_deletes(driver):
     call, refuses = driver.controller.call, driver.controller.refuses
-    driver.cluster.ctl("pool", "create", "other", "--replicas", "1")
+    driver.cluster.ctl("pool", "create", "other", "--replicas", "1", "--compress")
     first = driver.create("first", 8 * MIB, parameters={"pool": "other"})
     check_equal(driver.create("first", 8 * MIB, parameters={"pool": "other"}), first, "again")
     refuses("CreateVolume", driver.order("first", 9 * MIB), "ALREADY_EXISTS")
     top = driver.publish(first, "a")
+    driver.machine.sh(f"seq 300000 > {KUBELET}/pods/a/numbers")
+    check(driver.cluster.ctl("--json", "stat", f"{first}/numbers").report["saved_bytes"] > MIB,
+          "the pool of the class does not compress")
+    driver.machine.sh(f"rm {KUBELET}/pods/a/numbers")
     driver.machine.sh(f"cd {KUBELET}/pods/a; setpriv --reuid 7 --regid 7 --clear-groups touch own")
     write_bytes(f"{top}/file", make_bytes(7 * MIB + MIB // 2))
     os.link(f"{top}/file", f"{top}/link")

@@ -24,8 +24,9 @@ keeps_history.whole_file(__name__)
 
 COMMIT_WRITES, PUT_KEY = 322, 346
 NO_REPAIR = '[head]\nrepair-after = "1h"\n'
-POOLS = {"cold": ["--code", "2+2"], "safe": ["--encrypted"],
-         "vault": ["--code", "2+2", "--encrypted"]}
+# Released clients read no frames. compressed_clients.py has pools with them.
+POOLS = {"cold": ["--code", "2+2"], "safe": ["--encrypted", "--no-frames"],
+         "vault": ["--code", "2+2", "--encrypted", "--no-frames"]}
 
 
 def released_package(t, commit):

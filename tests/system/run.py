@@ -26,7 +26,7 @@ from mounting import hide_mounts_from_other_tests
 FILES = """
     transfers names odd_names moments habits saved_files membership faults crashes commands
     given_attributes python_client packages containers heads head_members head_events hosts
-    new_machines new_disks disk_classes ailing_nodes
+    new_machines new_disks disk_classes ailing_nodes compressed compressed_clients packs_compressed
     spread_reads slow_lines addresses power repair durability economy resume rebuild released
     archive restore_pages rest_page vault vault_troubles vault_proofs vault_providers vault_restore
     node_create hostile locks capture rights secure separate secrets_kept users encrypted history
