@@ -64,7 +64,7 @@ def one_user_leaves_connections_and_requests_for_others(t):
     doors = ("/api/v1/files", "/dav")
     slow += [SlowPut(web, f"{doors[i % 2]}/s3/box/web{i}", 1, ada) for i in range(SHARE)]
     for door in doors:
-        Browser(scene.cluster).ask("GET", door + "/s3/box/file", None, ada, 503)
+        Browser(scene.cluster).ask("GET", door + "/s3/box/file", None, ada, 429)
     idle = [socket.create_connection(address, timeout=SECONDS)
             for address in (web, s3_address(scene.owner)) for _ in range(CONNECTIONS - SHARE)]
     scene.other.put("/evas")

@@ -106,6 +106,7 @@ TEST_SUITE("accounts") {
   }
 
   TEST_CASE_FIXTURE(KeyBench, "a prolonged ticket outlives its key, but not its user") {
+    needs_ticket = true;
     AddAccessKey brief = named("brief");
     brief.lasts_ms = 20'000;
     add(brief, ada);

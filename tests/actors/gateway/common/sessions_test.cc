@@ -14,12 +14,12 @@ using namespace dfs::gateway;
 namespace {
 
 // Signed by nobody: that is for the cluster to judge.
-TicketReply ticket_for(const std::string& user, int64_t expires_ms) {
+TicketReply ticket_for(const std::string& user, int64_t expires_ms, int64_t issued_ms = 1) {
   Ticket ticket;
   ticket.cluster = std::string(32, 'a');
   ticket.user = user;
   ticket.session = 1;
-  ticket.issued_ms = 1;
+  ticket.issued_ms = issued_ms;
   ticket.expires_ms = expires_ms;
   TicketReply reply;
   reply.ticket.bytes = encode(ticket) + std::string(kSignatureBytes, 's');
@@ -33,7 +33,7 @@ Task<void> look(std::shared_ptr<Session> session, bool* answered) {
 }
 
 std::string numbered_ticket(const std::string& user, int64_t number) {
-  return ticket_text(ticket_for(user, kNoEndMs - 1 - number).ticket.bytes);
+  return ticket_text(ticket_for(user, kNoEndMs, 1 + number).ticket.bytes);
 }
 
 template <class Value>

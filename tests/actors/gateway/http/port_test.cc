@@ -69,10 +69,13 @@ TEST_SUITE("gateway") {
     for (int i = 0; i < 5; ++i)
       CHECK(open.connections[i]->occupant()->begin_request("ada") == (i < 4));
     CHECK_FALSE(open.connections[0]->occupant()->gives_way());
+    open.bus.advance(HttpPort::kFullPause);
     open.connect_one();
     CHECK(open.connections[0]->occupant()->gives_way());
     open.bus.advance(Occupancy::kIdleMax);
     open.watching.serve(60'000);
+    const timeval patience{60, 0};
+    REQUIRE(setsockopt(open.clients[4], SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience) == 0);
     char byte = 0;
     CHECK(recv(open.clients[4], &byte, 1, 0) == 0);
     CHECK(recv(open.clients[0], &byte, 1, MSG_DONTWAIT) == -1);
