@@ -44,6 +44,13 @@ def links_and_keys_do_not_open_the_next_persons_files(t):
     scene.owner.delete("/box/in/a")
     scene.owner.put("/box/in/b")
     of_prefix.get("/box/in/b")
+    of_reader = s3_of(admin, "--read-only", "--below", "/s3/box/by")
+    key.put("/box/by/admin")
+    of_later_reader = s3_of(admin, "--read-only", "--below", "/s3/box/by")
+    key.delete("/box/by/admin")
+    scene.owner.put("/box/by/ada")
+    for reader in of_reader, of_later_reader:
+        reader.get("/box/by/ada")
 
     admin.ctl("user", "remove", "zoe")
     add_user(admin, "zoe", home=True).ctl("put", diary, "/home/zoe/diary")

@@ -53,7 +53,14 @@ Result<bool> is_made_for(Rows& rows, const lock::SessionRow& session, const Occu
   DFS_VALUE(const auto user, rows.get<lock::UserRow>(kLockRows + lock::keys::user(session.user)));
   if (!user) return false;
   if (is_anchored) return now.anchor.owner == user->uid;
-  return !now.is_of_successor(user->uid, session.began_ms);
+  // The directory of the token may lie in the home of a successor.
+  Occupant above = now;
+  for (const Ino ino : now.way) {
+    DFS_VALUE(above.directory, rows.require<InodeRow>(keys::inode(ino)));
+    if (above.is_of_successor(user->uid, session.began_ms)) return false;
+    if (ino == now.anchor.directory) break;
+  }
+  return true;
 }
 
 }  // namespace
@@ -79,6 +86,8 @@ Result<std::optional<Occupant>> occupant_of(Rows& rows, const std::string& path)
     DFS_VALUE(found.directory, rows.require<InodeRow>(keys::inode(found.way[step])));
   }
   found.anchor.directory = found.way[step];
+  // A prefix of S3 belongs to its first writer only by accident.
+  if (!found.anchor.is_file) found.anchor.owner = found.directory.uid;
   return std::optional(std::move(found));
 }
 

@@ -101,6 +101,10 @@ TEST_SUITE("monitor") {
     CHECK(test.opens(early, "/later"));
     test.hand_to(1000, "/later");
     CHECK_FALSE(test.opens(early, "/later"));
+    const uint64_t inner = test.token_for("/eve/d");
+    test.make_for(1001, "/eve");
+    test.must_apply(MakeDir{"/eve/d"});
+    CHECK_FALSE(test.opens(inner, "/eve/d"));
   }
 
   TEST_CASE("anchors: a namesake gets neither the locks nor the mounts of a user") {
