@@ -80,9 +80,16 @@ Result<FoundPoint> PointReader::find(int64_t until_ms, uint64_t timeline) {
     if (point) return FoundPoint{*name, std::move(*point)};
     // The list may still show a point that was pruned.
     if (point.code() == Code::not_found) continue;
-    if (point.code() == Code::corrupt)
-      point.error().text += ", or this kit is older than a change of the sealing key";
-    return with_advice(point.error(), name->writer, name->index);
+    if (point.code() != Code::corrupt) return point.error();
+    point.error().text += ", or this kit is older than a change of the sealing key";
+    // Such a kit opens all points up to the change, and no later one.
+    const auto opens = [this](const VaultPoint& each) {
+      return store_.get(point_name(each)).code() != Code::corrupt;
+    };
+    auto closed = name.base() - 1;
+    if (closed != points_.begin() && !opens(closed[-1]))
+      closed = std::partition_point(points_.begin(), closed, opens);
+    return with_advice(point.error(), closed->writer, closed->index);
   }
   const std::string lack = oldest_ms == INT64_MAX
                                ? " lists points that are gone"

@@ -78,8 +78,9 @@ def the_old_kit_opens_nothing_new_and_the_new_kit_opens_all(t):
 
     said = Site(t).refusal(*stolen, "--rehearse", wanted=DAMAGED)
     check("older than a change of the sealing key" in said, said)
-    for kit, changes in ((stolen, 0), (vault.restoring, 1)):
-        past = Site(t).restore(site.password, *kit, "--rehearse", "--at", before)
+    advised = re.search(r"--at (\S+Z)", said)[1]
+    for kit, at, changes in ((stolen, advised, 0), (vault.restoring, before, 1)):
+        past = Site(t).restore(site.password, *kit, "--rehearse", "--at", at)
         check_files(past, old)
         wait_until(lambda: changes_in_audit(past) == changes, "the log names the key of the kit")
         past.burn()

@@ -39,10 +39,17 @@ Result<OpenedKit> open_present_kit(const SealingOptions& options, const VaultSta
 }
 
 // Both files come first. So no moment has data that the operator could not restore.
-Result<void> save_and_change(Session& session, const SealingOptions& options) {
+Result<void> save_and_change(Context& context, const SealingOptions& options) {
+  Session& session = context.session();
   DFS_CHECK(check_place_of_key_copy(options.path));
   DFS_VALUE(const ClusterStatus status,
             session.run<ClusterStatus>([](Client& client) { return client.status(); }));
+  for (const NodeStatus& node : status.nodes) {
+    if (node.view.state == NodeState::up) continue;
+    context.warn(
+        "node " + std::to_string(node.view.node) +
+        " is down; if it is stolen, drain and remove it, or its server can get the new keys");
+  }
   DFS_VALUE(OpenedKit opened, open_present_kit(options, status.vault));
   const Result<SavedKeys> copy = read_key_copy(options.path);
   SealingKeys earlier = opened.kit.sealing_keys();
@@ -66,7 +73,7 @@ Result<void> save_and_change(Session& session, const SealingOptions& options) {
 }
 
 int replace_sealing_key(Context& context, const SealingOptions& options) {
-  const Result<void> changed = save_and_change(context.session(), options);
+  const Result<void> changed = save_and_change(context, options);
   if (!changed) return context.fail("", changed.error());
   if (context.json()) {
     JsonLine line;
