@@ -97,9 +97,7 @@ void declare_sealing_command(Command cluster) {
   change.option("FILE", options.path, "the local file for the new copy of the keys").required();
   change.option("--kit", options.kit, "the kit of the vault; it gets the new key");
   change.option("--passphrase-file", options.passphrase_file, "the passphrase of the kit");
-  change.notes(
-      "No process restarts. Older copies of the keys and of the kit open no new data. After an "
-      "interruption, run it again with the same files.");
+  change.notes("Older copies of both files open no new data. After an interruption, run it again.");
 }
 const Registration kSealingCommand("cluster", declare_sealing_command);
 

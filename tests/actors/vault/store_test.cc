@@ -48,7 +48,7 @@ TEST_SUITE("vault") {
     CHECK(later.get("old")->view() == "value");
     REQUIRE(later.put("new", {"value"}).ok());
     CHECK(store.get("new").code() == Code::corrupt);
-    bucket.refuses = [](const std::string& request) { return request.starts_with("PUT"); };
+    bucket.habits.never_replaces = true;
     CHECK(later.put("old", {"value"}).ok());
     CHECK(later.put("old", {"other"}).code() == Code::conflict);
   }

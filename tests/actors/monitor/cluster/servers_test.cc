@@ -163,6 +163,7 @@ TEST_SUITE("monitor") {
     monitor.settings.store_sealing_keys = [](const SealingKeys&) { return Result<void>(); };
     monitor.restart();
     const NodeId node = monitor.add(monitor.invite(Welcome::server));
+    monitor.add(monitor.invite(Welcome::server));
     const Blob former = monitor.duty_of(node)->gateway_key;
     ring.use(std::string(64, 'd'));
     REQUIRE(monitor.ask(ChangeSealingKey{{ring.present()}, ring.ring()}).ok());
