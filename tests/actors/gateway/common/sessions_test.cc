@@ -32,6 +32,21 @@ Task<void> look(std::shared_ptr<Session> session, bool* answered) {
   *answered = true;
 }
 
+// A FakeBus searches all timers to cancel one. Thousands of sessions would take minutes.
+class CrowdedBus : public FakeBus {
+ public:
+  TimerId after(Duration delay, std::function<void()> fire) override {
+    const auto id = std::make_shared<TimerId>();
+    return *id = FakeBus::after(delay, [this, id, fire = std::move(fire)] {
+      if (!cancelled_.contains(*id)) fire();
+    });
+  }
+  void cancel(TimerId timer) override { cancelled_.insert(timer); }
+
+ private:
+  std::set<TimerId> cancelled_;
+};
+
 std::string numbered_ticket(const std::string& user, int64_t number) {
   return ticket_text(ticket_for(user, kNoEndMs, 1 + number).ticket.bytes);
 }
@@ -114,7 +129,7 @@ TEST_SUITE("gateway") {
   }
 
   TEST_CASE("shares: the idle sessions of many keys give way, and a log-in stays") {
-    FakeBus bus;
+    CrowdedBus bus;
     const auto roll = std::make_shared<SessionRoll>();
     Sessions main(bus, false, roll), worker(bus, false, roll);
     const std::weak_ptr<Session> browser =
@@ -131,7 +146,7 @@ TEST_SUITE("gateway") {
   }
 
   TEST_CASE("shares: a user gets three quarters of the sessions in use") {
-    FakeBus bus;
+    CrowdedBus bus;
     Sessions sessions(bus);
     std::vector<std::shared_ptr<Session>> used;
     while (const auto next = sessions.of_ticket(numbered_ticket("ada", std::ssize(used))))
@@ -142,7 +157,7 @@ TEST_SUITE("gateway") {
   }
 
   TEST_CASE("shares: the addresses of past log-ins give way") {
-    FakeBus bus;
+    CrowdedBus bus;
     Sessions sessions(bus);
     std::vector<Code> codes;
     TaskScope scope;
