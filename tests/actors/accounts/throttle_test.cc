@@ -76,6 +76,12 @@ TEST_SUITE("accounts") {
       throttle.attempt(std::to_string(key), now);
     }
     CHECK(throttle.size() == Throttle::kKeysMax);
+    // Another user has all free attempts, and the full table counts them.
+    for (uint32_t attempt = 0; attempt < Throttle::kFree; ++attempt) {
+      CHECK(throttle.wait("bob", now) == Duration::zero());
+      throttle.attempt("bob", now);
+    }
+    CHECK(throttle.wait("bob", now) > Duration::zero());
   }
 
   TEST_CASE("an attack with many names makes few entries of the log, and none is lost count of") {

@@ -170,6 +170,20 @@ TEST_SUITE("replica") {
     CHECK(head.replies() == 1);
   }
 
+  TEST_CASE("shares: a client that fills the kept replies leaves room for the reply to another") {
+    Head head;
+    head.settings.replies_max = 3;
+    REQUIRE(head.start().ok());
+    for (uint64_t i = 1; i <= 10; ++i) head.ask("ada", i);
+    REQUIRE(head.replies() == 3);
+    for (int sent = 0; sent < 2; ++sent) {
+      const auto answer = head.propose("bob", 1, "client/2");
+      head.bus.advance();
+      REQUIRE(answer->outcome.ok());
+      CHECK(answer->outcome->body == "bob is number 10");
+    }
+  }
+
   TEST_CASE("after a failed sync everyone waiting is told, and nothing more is taken") {
     Head head;
     REQUIRE(head.start().ok());

@@ -188,6 +188,10 @@ TEST_SUITE("messages") {
     }
     ticket.session = 1;
     CHECK(judged.reason(judged.sign(ticket)) == "good");
+    Ticket of_another = a_ticket();
+    of_another.user = "bob";
+    ++of_another.uid;
+    CHECK(judged.reason(judged.sign(of_another)) == "good");
   }
 
   TEST_CASE("the largest valid ticket fits into a header") {

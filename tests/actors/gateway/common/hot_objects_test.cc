@@ -35,6 +35,14 @@ TEST_SUITE("gateway") {
     CHECK(hot.bytes() == 2 * kHotWeight);
   }
 
+  TEST_CASE("hot objects: a user who fills the memory leaves room for the object of another") {
+    HotObjects hot(4 * kHotWeight);
+    for (int i = 0; i < 100; ++i) REQUIRE(heat(hot, "ada" + std::to_string(i)));
+    REQUIRE(hot.bytes() == 4 * kHotWeight);
+    CHECK(heat(hot, "bob"));
+    CHECK(hot.find("bob").view() == std::string(kHotSize, 'b'));
+  }
+
   TEST_CASE("hot objects: repeated scans of many files displace nothing") {
     HotObjects hot(2 * kHotWeight);
     REQUIRE(heat(hot, "a"));
