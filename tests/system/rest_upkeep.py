@@ -30,6 +30,8 @@ def upkeep_by_rest_needs_no_shell(t):
     check_equal((users[uid]["bucket_bytes"], users[ada["uid"]]["home_bytes"]), (3 * MIB, 5), "use")
     use = admin.api("GET", "buckets").json["buckets"][0]["use"]
     check_equal((use["objects"], use["bytes"]), (1, 3 * MIB), "the use of the bucket")
+    wait_until(lambda: admin.api("GET", "cluster").json["nodes"][0]["heartbeat"]["total_bytes"],
+               "the first heartbeat, which tells the free space")
     pool = admin.api("GET", "usage/pools").json["pools"][0]
     check(3 * MIB <= pool["content_bytes"] < 4 * MIB and pool["free_bytes"] > 0, f"{pool}")
 
