@@ -22,7 +22,8 @@ export async function rest_as(url, person) {
   const cookie = entered.headers.get("set-cookie").split(";")[0];
   const { csrf } = await entered.json();
   return async (method, kind, path, body) => {
-    const answer = await fetch(`${url}/api/v1/${kind}${encoded(path)}?parents=1`, { method, body,
+    const query = ["files", "mkdir"].includes(kind) ? "?parents=1" : "";
+    const answer = await fetch(`${url}/api/v1/${kind}${encoded(path)}${query}`, { method, body,
       headers: { Cookie: cookie, "X-CSRF": csrf, Connection: "close" } });
     assert.ok(answer.ok, `${method} ${kind} ${path}: ${answer.status}`);
     return answer;
