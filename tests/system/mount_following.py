@@ -1,6 +1,7 @@
 """A mount follows its cluster through a restore, to other addresses and keys, and a new name."""
 import errno
 import os
+from concurrent.futures import ProcessPoolExecutor
 
 from kube_machine import Switch, ip
 from kube_outside import Outside
@@ -61,12 +62,17 @@ def a_mount_follows_new_addresses_and_keys_but_no_other_cluster(t):
     with Switch():
         island = Island(t, f"log-file={t.path('log')}")
         cluster = island.cluster
-        with opened(island.machine.outside(f"{island.place}/file")) as file:
+        # Another process holds the file. A child of this one would close its copy before it
+        # becomes the server, and a new worker of the mount answers only when the server runs.
+        with ProcessPoolExecutor(1) as holder:
+            path = island.machine.outside(f"{island.place}/file")
+            file = holder.submit(os.open, path, os.O_RDWR | os.O_CREAT, 0o644).result()
+
             def restart_and_write(word):
                 cluster.stop()
                 cluster.start()
-                os.write(file, word)
-                os.fsync(file)
+                holder.submit(os.write, file, word).result()
+                holder.submit(os.fsync, file).result()
             ip("address add 10.77.0.2/24 dev switch")
             island.machine.sh(f"ip route add unreachable {cluster.address}")
             cluster.address = "10.77.0.2"
@@ -74,6 +80,7 @@ def a_mount_follows_new_addresses_and_keys_but_no_other_cluster(t):
             for step in "--next", "--take-next", "--drop-previous":
                 cluster.begin("dfsd", "init", "--dir", f"{cluster.home}/data", step).finish()
                 restart_and_write(b"!")
+            holder.submit(os.close, file).result()
         check_equal(island.machine.sh(f"cat {island.place}/file"), "moved!!!", "the file")
 
         cluster.stop()
