@@ -1,8 +1,11 @@
 // The change of the sealing key at one head, and what each key opens and proves.
 #include "actors/accounts/temporary_key.h"
 #include "actors/archive/marks.h"
+#include "actors/monitor/rows/keys.h"
+#include "actors/monitor/rows/rows.h"
 #include "actors/monitor/rows/sealing_row.h"
 #include "messages/cluster/sealing.h"
+#include "messages/tasks.h"
 #include "tests/actors/monitor/test_monitor.h"
 
 namespace dfs {
