@@ -51,7 +51,7 @@ Error wrong_code() {
           {{"reason", reason::kCode}}};
 }
 
-// Nobody can guess a code for recovery. So it also works while a thief of the password tries codes.
+// A code for recovery is too long to guess. So it works while a thief of the password tries codes.
 Result<CodeProofs> PasswordChecks::check_code(const std::string& name, const std::string& code,
                                               const Envelope& origin) {
   Rows rows(table_);

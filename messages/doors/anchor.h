@@ -1,4 +1,4 @@
-// What a path meant when somebody made a token, a key, a link or a schedule for it.
+// What a path meant when a user made a token, a key, a link or a schedule for it.
 #pragma once
 
 #include "messages/ids.h"

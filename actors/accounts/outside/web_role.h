@@ -14,7 +14,7 @@ namespace dfs::lock {
 class WebTokenJudge {
  public:
   virtual ~WebTokenJudge() = default;
-  // Roles with the same source have the same keys. Empty: the role has its own, and asks nobody.
+  // Roles with the same source have the same keys. Empty: the role stores its own keys.
   virtual std::string source_of_keys() const = 0;
   // It blocks while it asks the issuer. Errors: `denied` with the reason "provider-away".
   virtual Result<std::string> fetch_keys() const = 0;

@@ -22,7 +22,7 @@ class Occupancy {
 
   explicit Occupancy(uint32_t connections_max) : connections_max_(connections_max) {}
 
-  // Somebody waits for the port. Idle connections end now, and else busy ones after their answer.
+  // A client waits for the port. Idle connections end now, and else busy ones after their answer.
   void make_room(Instant now);
 
  private:

@@ -18,7 +18,7 @@ struct Listening {
 
 struct S3Address {
   std::string url = {};        // empty: it is not known
-  bool guessed = false;        // a proxy or NAT is in between, and nobody has set s3-url
+  bool guessed = false;        // a proxy or NAT is in between, and s3-url is not set
   std::string authority = {};  // PEM that clients must trust; it is not in the JSON
   DFS_FIELDS(url, guessed)
 };

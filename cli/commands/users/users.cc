@@ -268,7 +268,7 @@ int set_source(Context& context, const UserOptions& options) {
   if (*has_left) {
     context.warn(
         options.user + " has left. The person with this " + (options.id.empty() ? "name" : "id") +
-        " gets all their files. If that is somebody else, run: dfsctl user remove " + options.user);
+        " gets all their files. If that is another person, run: dfsctl user remove " + options.user);
   }
   ChangeUser request;
   request.user = options.user;
