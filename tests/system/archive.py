@@ -78,6 +78,8 @@ def restore_everything(t, heads):
     done = restore_heads(cluster).report
     check_equal((done["index"], done["source"], done["missing"], done["lost_and_found"]),
                 (planned["index"], "archive", 0, 0), "the restore")
+    # Under a lease, the mount opens files from its cache until it hears of the restore.
+    wait_until(lambda: b"the cluster was restored" in read_bytes(mount.log), "that the mount knows")
     check_equal(view(), before, "all that users see")  # the mount and the gateway ran on
     for version, content in zip(versions, contents):
         check_equal(s3.get("/kept/key", query=version).body, content, "a version")
