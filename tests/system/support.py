@@ -72,7 +72,7 @@ class Run:
     def finish(self, wanted=0, seconds=120.0):
         code = self.wait(seconds)
         if code != wanted:
-            raise Failed(f"{self} ended with {code}, not {wanted}: {shorten(self.err)}")
+            raise Failed(f"{self} ended with {code}, not {wanted}: {shorten(self.err or self.out)}")
         return self
 
     @contextlib.contextmanager

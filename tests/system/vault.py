@@ -10,6 +10,7 @@ from marks import keeps_history, mostly_waits, release, separate_daemons, shows,
 from mounting import Mount, need_fuse
 from packing import wait_packed, write_files
 from people import GOOD_PASSWORD, Person, add_user, administrator
+from restoring import await_health
 from s3_client import S3, s3_of
 from s3_files import put_locked
 from server_farm import Farm, manual_block
@@ -183,6 +184,9 @@ def burn_seven_machines(t, s3):
     wait_until(lambda: shapes_of(third) == shapes and not third.status()["warnings"],
                "the pools have their shapes again", 240)
     done.check_in(third)
+    wait_until(lambda: all(pool["retired"] for pool in third.map()["pools"]
+                           if ".restored-" in pool["name"]), "that the content has its code", 240)
+    await_health(third)  # a repair is no warning, but fsck finds it
     third.ctl("fsck")
     third.ctl("vault", "check", "--all")
 
