@@ -11,6 +11,7 @@
 #include "tests/sim/everything/folder_drill.h"
 #include "tests/sim/everything/health_drill.h"
 #include "tests/sim/everything/persons_drill.h"
+#include "tests/sim/everything/rebuild_drill.h"
 #include "tests/sim/everything/safety_watch.h"
 #include "tests/sim/everything/set_up.h"
 #include "tests/sim/everything/thief.h"
@@ -311,7 +312,7 @@ class Run {
     return stage_.must("waiting for the end of the jobs", await_end_of_jobs(stage_)) &&
            check_promises() && check_counts() && try_health() && harm_bucket() && lose_blocks() &&
            stage_.must("freeing all space", empty_cluster(stage_)) && is_healthy() &&
-           (drill_ || has_no_finding(stage_)) && harm_time();
+           (drill_ || has_no_finding(stage_)) && harm_time() && rebuild();
   }
 
   // A run with a vault has its own ordeals.
@@ -341,6 +342,14 @@ class Run {
     VaultOrdeal ordeal(stage_, bucket_, *drill_);
     return (world_.random().chance(0.6) || ordeal.return_to_past()) &&
            (world_.random().chance(0.85) || ordeal.set_clocks_back());
+  }
+
+  // A cluster with a vault would restore from that.
+  bool rebuild() {
+    if (drill_ || !stage_.scenario.formats) return true;
+    forget_era();
+    era_ = nullptr;
+    return rebuild_amid_moves(stage_);
   }
 
   SimBucket bucket_;  // first: the heads use it until they end

@@ -61,6 +61,7 @@ TEST_SUITE("sim") {
         "formats: a move expands",
         "formats: a move replaces a successor",
         "formats: a move stays in its pool",
+        "formats: a rebuild finds both formats of a file",
         "formats: a writer compresses",
         "formats: a writer compresses and encrypts",
         "formats: a writer compresses for a code",
