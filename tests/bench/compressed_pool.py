@@ -1,13 +1,26 @@
 """What compression costs and gains: logs and random bytes, next to a plain pool."""
 import os
+import random
+import time
 
 import measures
+from mounting import Mount
 from shrinkable import add_pools, logs
 from support import MIB
 
 POOLS = {"plain": [], "compressed": ["--compress"]}
 FLOORS = {"logs": 1.0, "random bytes": 0.95}
 PIECE_MIB = 16  # frames know nothing of each other, so a repeated piece does not flatter
+PAGE, RANDOM_READS = 4096, 2000
+
+
+def rate_of_random_reads(path):
+    pages = random.Random(0).sample(range(os.path.getsize(path) // PAGE), RANDOM_READS)
+    with open(path, "rb", buffering=0) as file:
+        begun = time.monotonic()
+        for page in pages:
+            os.pread(file.fileno(), PAGE, page * PAGE)
+        return RANDOM_READS / (time.monotonic() - begun)
 
 
 def run(bench):
@@ -28,6 +41,12 @@ def run(bench):
                 os.unlink(target)
                 for what, timed in (("put", put), (how, get)):
                     bench.results.add(f"{what} of {kind}, {pool}", measures.rate(timed), "MiB/s")
+        if os.geteuid() == 0:
+            mount = Mount(bench.cluster, "cache-size=0")
+            for pool in POOLS:
+                bench.results.add(f"random reads of 4 KiB in logs, {pool}",
+                                  rate_of_random_reads(mount / f"{pool}/logs"), "/s")
+            mount.end()
         bench.finish_cluster()
     for source in sources.values():
         os.unlink(source)

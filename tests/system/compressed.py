@@ -1,10 +1,13 @@
 """Pools that compress, and encrypted pools with frames (operate/compression.md)."""
+import glob
 import io
 import os
 import random
 import re
+import statistics
 import subprocess
 import zipfile
+from concurrent.futures import ThreadPoolExecutor
 
 from coding import bytes_on_disks
 from cold_data import move
@@ -20,8 +23,8 @@ from s3_client import PART_BYTES, etag_of, metric, s3_cluster, s3_of, upload_of
 from s3_encryption import CIPHER, KEYED
 from shrinkable import (FORMATS, FRAME, add_pools, barely, database, logs, mixed, saved_of,
                         sources, table)
-from support import (MIB, Failed, check, check_equal, make_bytes, read_bytes, test, wait_until,
-                     write_bytes)
+from support import (MIB, Failed, Skipped, check, check_equal, make_bytes, read_bytes, test,
+                     wait_until, write_bytes)
 from webdav import Dav
 
 PAGE = 4096
@@ -183,6 +186,37 @@ def a_small_read_of_each_door_moves_at_most_80_kib(t):
 
 @test
 @separate_daemons
+def a_small_read_in_a_plain_pool_takes_at_most_16_kib_from_the_disk(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    files = {"small": make_bytes(3 * MIB), "large": make_bytes(40 * MIB)}
+    for name, content in files.items():
+        cluster.put_bytes(content, f"/{name}")
+    mount, node = Mount(cluster), cluster.pid("storage-1")
+
+    def read_from_disk():
+        return int(re.search(rb"read_bytes: (\d+)", read_bytes(f"/proc/{node}/io"))[1])
+
+    def cost_of(name, offset):
+        for path in glob.glob(f"{cluster.directory}/data/storage-1/segments/*"):
+            with open(path, "rb") as segment:
+                os.posix_fadvise(segment.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        before = read_from_disk()
+        with open(mount / name, "rb", buffering=0) as file:
+            got = os.pread(file.fileno(), PAGE, offset)
+        check(got == files[name][offset:offset + PAGE], f"other bytes of {name} at {offset}")
+        return read_from_disk() - before
+    for name, content in files.items():
+        pages = random.Random(1).sample(range(100, len(content) // PAGE, 50), 12)
+        costs = [cost_of(name, PAGE * page) for page in pages]
+        t.note(f"{name}: {costs}")
+        if not any(costs):
+            raise Skipped("the folder of the tests is on no disk")
+        # The counter also has the pages of the program that the kernel loads meanwhile.
+        check(statistics.median(costs) <= 16 * 1024, f"the reads of {name} take {costs}")
+
+
+@test
+@separate_daemons
 @keeps_history
 def every_door_writes_and_reads_frames(t):
     cluster = add_pools(s3_cluster(t, prepare=packing()), "--replicas", "1", top="/s3")
@@ -244,15 +278,21 @@ def every_door_writes_and_reads_frames(t):
 
 
 @test
-@keeps_history
-def random_calls_in_a_compressed_pool_give_the_results_of_a_local_folder(t):
+def random_calls_amid_moves_between_formats_give_the_results_of_a_local_folder(t):
     need_fuse()
     cluster = t.cluster(packing(), storages=1, replicas=1)
     cluster.ctl("pool", "set", "default", "--compress")
     runner, seeds = Runner(OneMount(t, cluster=cluster)), 1000 if t.full else 12
+    savings = set()
     for seed in range(1, seeds + 1):
         if seed == seeds // 2:
             cluster.ctl("pool", "set", "default", "--encrypted")
-        if failure := runner.run_seed(seed):
+        with ThreadPoolExecutor(1) as beside:
+            calls = beside.submit(runner.run_seed, seed)
+            for flag in ("--no-compress", "--compress"):
+                cluster.ctl("pool", "set", "default", flag)
+                cluster.ctl("pool", "move", "--wait", "/")
+                savings.add(pool_named(cluster, "default")["saved_bytes"])
+        if failure := calls.result():
             raise Failed(f"seed {seed}: {failure}")
-    check(pool_named(cluster, "default")["saved_bytes"] > 0, "nothing was compressed")
+    check(max(savings) > 0, "nothing was compressed")

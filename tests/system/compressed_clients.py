@@ -1,5 +1,6 @@
 """Frames with Python, with the clients of the releases, and with their data."""
 import importlib.util
+import os
 import sys
 from unittest import mock
 
@@ -79,7 +80,8 @@ def python_and_dfsctl_read_the_frames_of_each_other_also_after_a_rebuild(t):
     for pool in ("framed", "both"):
         cluster.ctl("pool", "export-key", pool, "--output", t.path(f"{pool}.keys"))
         keys += read_bytes(t.path(f"{pool}.keys"))
-    rebuild(t, cluster, "--keys", write_bytes(t.path("keys"), keys))
+    os.chmod(write_bytes(t.path("keys"), keys), 0o600)
+    rebuild(t, cluster, "--keys", t.path("keys"))
     for path, content in files.items():
         check(cluster.get_bytes(path) == content, f"other bytes of {path} after the rebuild")
     check_equal(cluster.ctl("--json", "df").report["saved_bytes"], saved, "what is saved")
@@ -149,19 +151,15 @@ def programs_of_908af0d_refuse_frames_and_still_write(t):
 
 
 def there_and_back(t, cluster, check_content):
-    """Plain and encrypted content each have their own target."""
-    pools = {"tight": [], "tight-secret": ["--encrypted"]}
     cluster.ctl("tasks", "resume", "move")
-    for name, flags in pools.items():
-        cluster.ctl("pool", "create", name, "--groups", "2", *flags)
     for flags in (["--compress"], ["--no-compress", "--no-frames"]):
-        for name in pools:
-            cluster.ctl("pool", "set", name, *flags)
-            cluster.ctl("pool", "move", "--wait", "--to", name, "/")
-        t.note(f"{flags[0]} saves {cluster.ctl('--json', 'df').report.get('saved_bytes', 0)}")
+        for pool in cluster.map()["pools"]:
+            cluster.ctl("pool", "set", pool["name"], *flags)
+        t.note(cluster.ctl("pool", "move", "--wait", "/").out.strip())
+        saved = sum(pool["saved_bytes"] for pool in cluster.status()["savings"])
+        check(saved > 4 * MIB if flags == ["--compress"] else saved == 0, f"{flags} saves {saved}")
         check_content()
         cluster.ctl("fsck")
-    check_equal(cluster.status()["savings"], [], "what is still compressed")
 
 
 @test
