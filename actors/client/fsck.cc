@@ -7,6 +7,7 @@
 
 #include "actors/client/deep_paths.h"
 #include "actors/client/operations/client_state.h"
+#include "actors/client/operations/locate.h"
 #include "actors/client/recovery/former_check.h"
 #include "actors/client/transfers/node_health.h"
 #include "actors/client/trees/tree_walk.h"
@@ -203,7 +204,7 @@ class Fsck {
   Task<Result<FileSurvey>> survey_of(Checked checked) {
     if (checked.is_former())
       co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, checked.former, &packs_));
-    const OpenFile request{checked.path, false, {}, true, true, false, true, true};
+    const OpenFile request = open_to_locate(checked.path);
     DFS_AWAIT_VALUE(OpenFileReply opened, ask(request));
     co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(opened), request, &packs_));
   }

@@ -386,8 +386,9 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, K
   FileSurvey file;
   std::set<ObjectId> seen;
   for (uint64_t offset = 0; offset == 0 || offset < file.info.size;) {
-    const OpenKey page{version, {offset, kFileBytesMax - offset}, 0, true, true, true, true, true,
-                       true};
+    OpenKey page{
+        .name = version, .range = {offset, kFileBytesMax - offset}, .plain = true, .locates = true};
+    page.knows_key_checks = page.packs = page.codes = page.frames = true;
     DFS_AWAIT_VALUE(const Answer<OpenKey> answer, calls->ask(service_of(page), page));
     const SliceList& slices = answer.message.content;
     file.info = slices.info;

@@ -1,6 +1,5 @@
 add_compile_options(${DFS_COLD})
 
-
 dfs_library(dfs_vault
   courier.cc
   key_reader.cc

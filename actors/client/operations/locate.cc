@@ -3,6 +3,7 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/operations/client_state.h"
+#include "actors/client/operations/locate.h"
 
 namespace dfs {
 
@@ -22,7 +23,7 @@ Task<Result<OpenFileReply>> open_real(Client& client, OpenFile& request) {
 Task<Result<FileSurvey>> Client::survey(std::string path, bool stale) {
   DFS_AWAIT_OK(state_->take_pass());
   DFS_AWAIT_VALUE(const ClusterMap cluster, map());
-  OpenFile request{std::move(path), stale, {}, true, true, false, true, true};
+  OpenFile request = open_to_locate(std::move(path), stale);
   DFS_AWAIT_VALUE(OpenFileReply opened, open_real(*this, request));
   Result<FileSurvey> file =
       DFS_AWAIT(dfs::survey(&state_->bus, &state_->calls, &cluster, std::move(opened), request));
@@ -32,7 +33,7 @@ Task<Result<FileSurvey>> Client::survey(std::string path, bool stale) {
 // The map tells no more than how many copies are wanted, which nobody asks for here.
 Task<Result<std::vector<BlockLocation>>> Client::locate(std::string path, bool stale) {
   DFS_AWAIT_OK(state_->take_pass());
-  OpenFile request{std::move(path), stale, {}, true, true, false, true, true};
+  OpenFile request = open_to_locate(std::move(path), stale);
   DFS_AWAIT_VALUE(OpenFileReply opened, open_real(*this, request));
   const ClusterMap nothing;
   DFS_AWAIT_VALUE(const FileSurvey file,

@@ -464,8 +464,9 @@ Task<Result<void>> BlockReader::reopen() {
   }
   reopening_ = true;
   ++opens_;
-  const Result<Answer<OpenFile>> answer = DFS_AWAIT(transfer_.ask_monitor(OpenFile{
-      path_, transfer_.options.stale, transfer_.options.at, true, false, true, true, true}));
+  OpenFile request{path_, transfer_.options.stale, transfer_.options.at};
+  request.slices = request.packs = request.codes = request.frames = true;
+  const Result<Answer<OpenFile>> answer = DFS_AWAIT(transfer_.ask_monitor(request));
   reopening_ = false;
   if (answer && answer->message.layout.object == layout_.object) {
     follow(answer->message);

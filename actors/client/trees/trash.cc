@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/client/ask.h"
+#include "actors/client/operations/locate.h"
 #include "actors/client/paths.h"
 #include "actors/client/trees/tree_walk.h"
 
@@ -119,8 +120,7 @@ class TrashReader {
       if (!entry) co_return std::optional<InodeInfo>();
       if (!root) root = entry->info;
       if (entry->info.type != FileType::file || entry->info.size == 0) continue;
-      const auto file =
-          DFS_AWAIT(client_.open(OpenFile{entry->path, false, at, true, true, false, true, true}));
+      const auto file = DFS_AWAIT(client_.open(open_to_locate(entry->path, false, at)));
       if (file) co_return root;
       if (is_retryable(file.code())) co_return file.error();
       forgotten = true;

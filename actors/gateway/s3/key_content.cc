@@ -12,10 +12,16 @@ namespace {
 constexpr uint64_t kReadMemoryBytes = kPartBytes;
 constexpr uint64_t kAskedSlicesBytes = 16 << 20;  // the range of one question to the heads
 
+OpenKey open_in_any_format(KeyName name, FileRange range) {
+  OpenKey request{std::move(name), range};
+  request.knows_key_checks = request.packs = request.codes = request.frames = true;
+  return request;
+}
+
 Task<Result<KeyView>> open_finished(const Call& call, KeyName name, FileRange range) {
+  OpenKey request = open_in_any_format(std::move(name), range);
   // Rules go by the name of a key, so no link may lead to another one.
-  OpenKey request{std::move(name), range, 0, call.lent || call.signer.limit, true, true, true,
-                  false,           true};
+  request.plain = call.lent || call.signer.limit;
   Result<KeyView> view = DFS_AWAIT(call.ask(request));
   if (!view && view.error().has_reason(reason::kMarker) && !request.name.version.empty()) {
     view.error().cause["s3"] = "MethodNotAllowed";
@@ -80,8 +86,7 @@ KeyContent::KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t 
 
 // The present needs no history. Only when the key has changed, it asks for the past.
 Task<Result<SliceList>> KeyContent::ask(FileRange range) {
-  for (OpenKey request{name_, range, 0, false, true, true, true, false, true};;
-       request.at = opened_at_) {
+  for (OpenKey request = open_in_any_format(name_, range);; request.at = opened_at_) {
     Result<KeyView> view = DFS_AWAIT(ask_monitor(session_->client, request));
     if (!view && (request.at != 0 || is_retryable(view.code()))) co_return view.error();
     if (view && view->content.info.ino == info_.ino &&

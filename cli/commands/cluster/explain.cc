@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "actors/client/list_leases.h"
+#include "actors/client/operations/locate.h"
 #include "cli/commands.h"
 #include "cli/local/failures.h"
 #include "cli/machine_option.h"
@@ -58,9 +59,8 @@ int explain_path(Context& context, const ClusterMap& map, const std::string& tex
     context.print(context.json() ? line.add("text", reason.text).str() : reason.text);
   }
   // A stale read leaves the leases as they are.
-  auto opened = context.session().run<OpenFileReply>([&](Client& client) {
-    return client.open(OpenFile{*path, !leases->empty(), {}, true, true, false, true, true});
-  });
+  auto opened = context.session().run<OpenFileReply>(
+      [&](Client& client) { return client.open(open_to_locate(*path, !leases->empty())); });
   if (opened.code() == Code::is_directory) {
     if (leases->empty() && !context.json()) {
       context.print("no mount has a lease at, above or below " + Context::shown(*path));
