@@ -16,7 +16,7 @@
 namespace dfs {
 namespace {
 
-constexpr size_t kFrameBytes = size_t{1} << 20;
+constexpr size_t kSentFrameBytes = size_t{1} << 20;
 constexpr size_t kFramesMax = 2000;
 constexpr int kQueueMax = 1000;
 
@@ -53,7 +53,7 @@ struct Port {
 std::string large_frame(bool more) {
   std::string head("\x02\0\0\0\0\0\x10\0\0", 9);
   if (more) head[0] = '\x03';
-  return head + std::string(kFrameBytes, 'x');
+  return head + std::string(kSentFrameBytes, 'x');
 }
 
 // A peer that speaks ZMTP by hand, without encryption.
@@ -131,7 +131,7 @@ TEST_SUITE("broker") {
       ++sent;
       port.turn();
     }
-    CHECK(sent * kFrameBytes >= Intake::kUnfinishedBytesMax);
+    CHECK(sent * kSentFrameBytes >= Intake::kUnfinishedBytesMax);
     CHECK(sent < kFramesMax);
     CHECK(port.messages == 0);
     while (port.intake.ended() == 0) port.turn();
@@ -144,7 +144,7 @@ TEST_SUITE("broker") {
     REQUIRE(peer.say_frame(false));
     while (port.messages == 0) port.turn();
     const size_t sent = say_without_end(peer);
-    CHECK(sent * kFrameBytes >= Intake::kUnfinishedBytesMax);
+    CHECK(sent * kSentFrameBytes >= Intake::kUnfinishedBytesMax);
     CHECK(sent < kFramesMax);
   }
 
@@ -153,7 +153,7 @@ TEST_SUITE("broker") {
     RawPeer peer(port.socket);
     const size_t sent = say_without_end(peer);
     CHECK(port.intake.queue_bytes_max() > Intake::kUnfinishedBytesMax);
-    CHECK(sent * kFrameBytes >= port.intake.queue_bytes_max());
+    CHECK(sent * kSentFrameBytes >= port.intake.queue_bytes_max());
     CHECK(sent < kFramesMax);
   }
 
@@ -172,7 +172,7 @@ TEST_SUITE("broker") {
       for (size_t i = 0; i < 100; ++i, ++said) say_small();
       while (port.messages + ahead < said) (void)port.take_one();
     }
-    CHECK(frames * kFrameBytes >= Intake::kUnfinishedBytesMax);
+    CHECK(frames * kSentFrameBytes >= Intake::kUnfinishedBytesMax);
     CHECK(frames < kFramesMax);
     while (port.messages < said) (void)port.take_one();
     CHECK(port.intake.ended() == 1);
@@ -181,7 +181,7 @@ TEST_SUITE("broker") {
   TEST_CASE("who stopped in the middle of a message too large is ended when that is certain") {
     Port port;
     RawPeer peer(port.socket);
-    const size_t frames = 2 * Intake::kUnfinishedBytesMax / kFrameBytes;
+    const size_t frames = 2 * Intake::kUnfinishedBytesMax / kSentFrameBytes;
     for (size_t i = 0; i < frames; ++i) REQUIRE(peer.say_frame(true));
     while (port.intake.ended() == 0) port.turn();
     CHECK(port.messages == 0);
