@@ -32,6 +32,7 @@ uint64_t RecoveryGuard::incarnation() const {
 void RecoveryGuard::heard(const HeadsMark& mark) {
   if (superseded_ || !mark.restored || mark.incarnation <= incarnation()) return;
   if (mark.cluster != identity_.cluster || head_.cluster.recovery() == Recovery::rebuild) return;
+  if (head_.cluster.map().cluster.empty()) return;  // its first entry may begin a rebuild
   if (!archive::is_proven(key_of_archive(head_.settings.archive.secret), mark)) return;
   superseded_ = true;
   step_back_();
