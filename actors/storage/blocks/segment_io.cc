@@ -387,7 +387,6 @@ bool read_by_sums_behind_tail(ReadJob& job) {
   const uint64_t first = job.offset / kChunkBytes * kChunkBytes;
   const uint64_t size =
       std::min(round_up(job.offset + job.length, kChunkBytes), job.row.length) - first;
-  if (size == job.length) return false;
   std::array<uint32_t, pages_of(kPagedReadBytesMax + kChunkBytes)> sums = {};
   const std::string_view bytes(reinterpret_cast<const char*>(job.buffer.get()), pages_of(size) * 4);
   const auto read =
@@ -399,6 +398,11 @@ bool read_by_sums_behind_tail(ReadJob& job) {
     if (chunk != (*job.table)[(first + at) / kChunkBytes]) return false;
   }
   return read_pages(job, {kAlignment, sums}, first);
+}
+
+bool wants_whole_chunks(const ReadJob& job) {
+  const uint64_t end = job.offset + job.length;
+  return job.offset % kChunkBytes == 0 && (end % kChunkBytes == 0 || end == job.row.length);
 }
 
 bool has_stored_pages(const ReadJob& job) {
@@ -446,9 +450,10 @@ Result<void> load_table(Disk& disk, ReadJob& job) {
 
 Result<void> read_range(Disk& disk, ReadJob& job) {
   DFS_CHECK(load_table(disk, job));
-  if (read_known_pages(job)) return {};
+  const bool whole_chunks = wants_whole_chunks(job);
+  if (!whole_chunks && read_known_pages(job)) return {};
   // Even a read that does not wait makes the kernel fetch its bytes.
-  if (job.only_cached && job.length < kChunkBytes && has_stored_pages(job))
+  if (!whole_chunks && job.only_cached && job.length < kChunkBytes && has_stored_pages(job))
     return Error{Code::unavailable, "the page cache lacks the pages"};
   const uint64_t first = job.offset / kChunkBytes * kChunkBytes;
   const uint64_t end = job.offset + job.length;
@@ -467,7 +472,6 @@ Result<void> read_range(Disk& disk, ReadJob& job) {
   }
   if (reads_few_pages(job)) job.pages = sum_pages(buffer.get(), last - first, crc);
   const uint8_t* data = buffer.get() + (job.offset - first);
-  const bool whole_chunks = first == job.offset && last == end;
   job.crc32c = whole_chunks ? crc : crc32c(data, job.length);
   job.payload = Payload(buffer, data, job.length);
   return {};
