@@ -77,7 +77,7 @@ class ObjectRewrite {
     co_return bytes;
   }
 
-  // It tries frames from all over the object.
+  // It tries frames from all over the object. Their distance varies, because content has periods.
   Task<Result<bool>> shrinks() {
     const uint64_t size = content_size_of(former_.row);
     const uint64_t frames = (size + kFrameBytes - 1) / kFrameBytes;
@@ -85,7 +85,8 @@ class ObjectRewrite {
     const uint64_t enough = std::min(size, trials * kFrameBytes) / kTrialSavesPart;
     uint64_t saved = 0;
     for (uint64_t trial = 0; trial < trials && saved <= enough; ++trial) {
-      const uint64_t offset = trial * frames / trials * kFrameBytes;
+      const uint64_t shift = crc32c(std::to_string(trial)) % (frames / trials);
+      const uint64_t offset = (trial * frames / trials + shift) * kFrameBytes;
       const FileRange range{offset, std::min(kFrameBytes, size - offset)};
       DFS_AWAIT_VALUE(std::string content, read_former(range));
       auto work = [content = std::move(content)]() -> Result<size_t> {
