@@ -32,6 +32,7 @@ Words operator+(Words a, const Words& b) {
 const std::vector<IncludeRule> kIncludeRules = {
     {"messages/", {"messages/"}, {"msgpack", "isa-l"}},
     {"messages/crypto/", {"messages/"}, {"openssl", "sodium"}},
+    {"messages/frames/frames.cc", {"messages/"}, {"zstd"}},
     {"messages/key_wrap.cc", {"messages/"}, {"sodium"}},
     {"messages/secure_random.cc", {"messages/"}, {"sodium"}},
     {"messages/signature.cc", {"messages/"}, {"sodium"}},

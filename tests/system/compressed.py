@@ -15,7 +15,7 @@ from gateway_client import log_in_administrator
 from marks import keeps_history, separate_daemons, shows
 from mount_differential import OneMount, Runner
 from mounting import Mount, need_fuse, token_for_others
-from packing import packing, wait_packed
+from packing import packing, wait_packed, write_files
 from people import add_user, administrator
 from python_package import client_of
 from repair import fsck
@@ -23,11 +23,13 @@ from s3_client import PART_BYTES, etag_of, metric, s3_cluster, s3_of, upload_of
 from s3_encryption import CIPHER, KEYED
 from shrinkable import (FORMATS, FRAME, add_pools, barely, database, logs, mixed, saved_of,
                         sources, table)
-from support import (MIB, Failed, Skipped, check, check_equal, make_bytes, read_bytes, test,
+from support import (MIB, ROOT, Failed, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until, write_bytes)
 from webdav import Dav
 
 PAGE = 4096
+ON_HEADS = 512  # a file of up to so many bytes
+FREES_AT_ONCE = '[storage]\nreclaim-period = "1s"\nreclaim-grace = "1s"\nreuse-period = "1s"\n'
 
 
 def pool_named(cluster, name):
@@ -108,9 +110,9 @@ def dfsctl_and_rest_switch_the_format_of_a_pool(t):
     check_format("two", False, False)
 
 
-def size_by_zstd(t, content):
-    pieces = [write_bytes(t.path(f"piece-{at}"), content[at:at + FRAME])
-              for at in range(0, len(content), FRAME)]
+def size_by_zstd(t, *contents):
+    frames = (each[at:at + FRAME] for each in contents for at in range(0, len(each), FRAME))
+    pieces = [write_bytes(t.path(f"piece-{number}"), frame) for number, frame in enumerate(frames)]
     return len(subprocess.run(["zstd", "-1", "-c", *pieces], capture_output=True,
                               check=True).stdout)
 
@@ -139,6 +141,41 @@ def the_disks_hold_little_more_than_zstd_makes(t):
             t.note(f"{pool}: {shares}")
     for path in (f"/{pool}/{kind}" for pool in pools for kind in kinds):
         check(cluster.get_bytes(path) == kinds[os.path.basename(path)], f"other bytes of {path}")
+
+
+@test
+@separate_daemons
+def a_tree_of_small_sources_takes_little_more_than_zstd_makes(t):
+    """The heads merge small packs, so the space settles after the put."""
+    paths = glob.glob(f"{ROOT}/actors/**/*.[ch]*", recursive=True)
+    contents = [each for each in map(read_bytes, sorted(paths)) if len(each) > ON_HEADS]
+    write_files(t.path("tree"), map(len, contents), lambda size, number: contents[number])
+    size = size_by_zstd(t, *contents)
+
+    def measure(nodes, factor, *flags):
+        cluster = t.cluster(packing(), storages=nodes, settings=FREES_AT_ONCE)
+        add_pools(cluster, formats={"tree": flags})
+        wait_until(lambda: cluster.status()["health"] == "ok", "that all slots have a node")
+        cluster.ctl("put", "-r", "--durability", "all", t.path("tree"), "/tree/")
+        check_equal(wait_packed(cluster)["members"], len(contents), "the packed files")
+
+        def small_share():
+            share = bytes_on_disks(cluster) / factor / size
+            return share <= 1.15 and share
+        share = wait_until(small_share, f"little space with {flags}", 60)
+        t.note(f"{' '.join(flags)}: {share:.3f}")
+    for name in ("small", "both"):
+        measure(2, 2, "--replicas", "2", *FORMATS[name])
+        measure(6, 1.5, "--code", "4+2", *FORMATS[name])
+
+
+@test
+def a_move_compresses_content_whose_period_hides_it_from_even_samples(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    cluster.put_bytes((make_bytes(FRAME) + logs(FRAME)) * 32, "/image")
+    cluster.ctl("pool", "set", "default", "--compress")
+    cluster.ctl("pool", "move", "--wait", "/")
+    check(saved_of(cluster, "/image") > MIB, "it is not compressed")
 
 
 @test

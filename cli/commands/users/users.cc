@@ -266,9 +266,10 @@ int set_source(Context& context, const UserOptions& options) {
   const Result<bool> has_left = is_leaver(context, options.user);
   if (!has_left) return context.fail("", has_left.error());
   if (*has_left) {
-    context.warn(
-        options.user + " has left. The person with this " + (options.id.empty() ? "name" : "id") +
-        " gets all their files. If that is another person, run: dfsctl user remove " + options.user);
+    context.warn(options.user + " has left. The person with this " +
+                 (options.id.empty() ? "name" : "id") +
+                 " gets all their files. If that is another person, run: dfsctl user remove " +
+                 options.user);
   }
   ChangeUser request;
   request.user = options.user;

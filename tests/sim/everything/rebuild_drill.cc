@@ -66,6 +66,10 @@ class RebuildDrill {
       head->out_of_service = head != cluster.monitors().front();
       cluster.replace_disk(*head);
     }
+    // A real broker ends with its head. These would repeat the former keys of tickets.
+    if (stage_.options.log_ins) {
+      for (Process* broker : cluster.brokers()) broker->kill(Crash::process);
+    }
     cluster.rebuilds = identity_;
     cluster.first_password.clear();
     cluster.hand_out(stage_.saved_keys);

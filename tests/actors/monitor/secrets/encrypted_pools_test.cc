@@ -29,8 +29,9 @@ struct SafeMonitor : TestMonitor {
     pool.create = true;
     pool.groups = 4;
     pool.encrypted = true;
-    REQUIRE(ask(pool).ok());
     join_all(3);
+    REQUIRE(ask(pool).ok());
+    pass(1s);
     REQUIRE(ask(MakeDir{"/safe", false, 0755}).ok());
     REQUIRE(ask(SetAttributes{"/safe", true, "safe"}).ok());
   }
