@@ -66,7 +66,7 @@ class RebuildDrill {
       head->out_of_service = head != cluster.monitors().front();
       cluster.replace_disk(*head);
     }
-    // A real broker ends with its head. These would repeat the former keys of tickets.
+    // The manual demands this, because a broker repeats the former keys of tickets.
     if (stage_.options.log_ins) {
       for (Process* broker : cluster.brokers()) broker->kill(Crash::process);
     }
