@@ -1,5 +1,6 @@
 """Frames with Python, with the clients of the releases, and with their data."""
 import importlib.util
+import io
 import os
 import sys
 from unittest import mock
@@ -8,6 +9,7 @@ import released
 import released_5b61899
 import released_908af0d
 import released_f11e9cd
+from cold_data import await_freed
 from marks import about_failures, keeps_history, release, separate_daemons
 from mounting import Mount
 from packing import packing, wait_packed, write_files
@@ -88,6 +90,27 @@ def python_and_dfsctl_read_the_frames_of_each_other_also_after_a_rebuild(t):
 
 
 @test
+def python_readers_go_on_while_their_file_gets_another_format(t):
+    cluster, content = open_pools(t), logs(MIB + 1) * 24
+    package, single = client_of(t, cluster, jobs=1), client_from(t, cluster, module())
+    cluster.put_bytes(content, "/both/file")
+
+    class Sink(io.BytesIO):
+        flags = ()
+
+        def write(self, data):
+            if self.tell() == 0:
+                cluster.ctl("pool", "set", "both", *self.flags)
+                cluster.ctl("pool", "move", "--wait", "/both")
+                await_freed(cluster, len(content) + MIB)
+            return super().write(data)
+    for client in (package, single):
+        for Sink.flags in (["--no-compress", "--no-frames"], ["--compress"]):
+            client.get("/both/file", sink := Sink())
+            check(sink.getvalue() == content, f"{client} gives other bytes after {sink.flags}")
+
+
+@test
 def python_gives_no_wrong_byte_of_a_damaged_frame_or_index(t):
     need_packages()
     zdfs, content = module(), logs(300) * 300
@@ -145,6 +168,10 @@ def programs_of_908af0d_refuse_frames_and_still_write(t):
         run = cluster.begin_shell(f"{old}/dfsctl cat /{pool}/new")
         check(run.wait() != 0 and not run.out and "upgrade the client" in run.err, run.err)
         refusal(OSError, read_bytes, mount / f"{pool}/new")
+        cluster.ctl("snapshot", "create", pool, f"/{pool}")
+        saved = mount / f"{pool}/.snapshots/{pool}/new"
+        check_equal(os.path.getsize(saved), len(content), "the size in the snapshot")
+        refusal(OSError, read_bytes, saved)
         write_bytes(mount / f"{pool}/own", content)
         run = cluster.begin_shell(f"{old}/dfsctl cat /{pool}/own").finish()
         check(run.out.encode() == cluster.get_bytes(f"/{pool}/own") == content, pool)
