@@ -23,7 +23,7 @@ import compare  # noqa: E402
 import compressed_pool  # noqa: E402
 import encrypted_pool  # noqa: E402
 import head_rates  # noqa: E402
-import many_files  # noqa: E402
+import large_trees  # noqa: E402
 import reads_from_all  # noqa: E402
 import repair  # noqa: E402
 import scale  # noqa: E402
@@ -37,7 +37,7 @@ from support import MIB, status_field  # noqa: E402
 # pylint: enable=wrong-import-position
 
 MODULES = {"heads": head_rates, "security": security, "encrypted": encrypted_pool,
-           "gateway": through_gateway, "many": many_files, "spread": reads_from_all,
+           "gateway": through_gateway, "many": large_trees, "spread": reads_from_all,
            "compressed": compressed_pool}
 PARTS = ("large", "parallel", "small", "heal", *MODULES)
 
