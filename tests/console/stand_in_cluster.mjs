@@ -56,6 +56,7 @@ export class Cluster {
       files: all.filter((type) => type === "file").length,
       directories: all.filter((type) => type === "directory").length + 1,
       pools: [{ name: "default", replicas: 2, min_copies: 1, groups: 64 }],
+      savings: [],
       groups_healthy: 61, groups_degraded: 3, groups_down: 0, nodes: this.nodes(),
       may_fail: { machines: 0, by_heads: false, by_pools: ["default"], text: "no machine" },
       maintenance: { nodes: [], until_ms: 0, by: "" },
