@@ -26,3 +26,7 @@ dfs_test_suite(messages
   encoding/crc32c_test.cc
   erasure_test.cc
   LIBS dfs_messages dfs_cipher dfs_fence_proof dfs_grant dfs_join_token dfs_ticket)
+
+# So that each build compiles and lints it.
+add_library(dfs_fuzzed_frames OBJECT ${PROJECT_SOURCE_DIR}/tests/fuzz/frames.cc)
+target_link_libraries(dfs_fuzzed_frames PRIVATE dfs_messages)
