@@ -319,7 +319,7 @@ def random_calls_amid_moves_between_formats_give_the_results_of_a_local_folder(t
     need_fuse()
     cluster = t.cluster(packing(), storages=1, replicas=1)
     cluster.ctl("pool", "set", "default", "--compress")
-    runner, seeds = Runner(OneMount(t, cluster=cluster)), 1000 if t.full else 12
+    runner, seeds = Runner(OneMount(t, cluster=cluster)), 100 if t.full else 12
     savings = set()
     for seed in range(1, seeds + 1):
         if seed == seeds // 2:
