@@ -19,7 +19,10 @@ Result<void> TreeTallies::store() {
     DFS_CHECK(climb(parent, tally->row, -1));
   }
   for (const auto& [directory, tally] : loose) DFS_CHECK(attach(directory, *tally));
-  for (const auto& [directory, more] : added_) DFS_CHECK(climb(directory, more, 1));
+  while (!added_.empty()) {
+    const auto newest = added_.extract(std::prev(added_.end()));
+    DFS_CHECK(pass_up(newest.key(), newest.mapped()));
+  }
   for (const auto& [directory, tally] : open_) write(directory, tally);
   return {};
 }
@@ -47,13 +50,31 @@ Result<std::optional<Ino>> TreeTallies::parent_of(Ino directory) {
   return std::optional(removed || directory == kRootIno ? Ino{0} : inode->parent);
 }
 
+// One command may make a chain of thousands of directories. Each gives its sums to its new parent,
+// so that only the topmost climbs to the root.
+Result<void> TreeTallies::pass_up(Ino directory, const TallyRow& more) {
+  if (directory == 0) return {};
+  DFS_VALUE(Open* const tally, open_or_make(directory));
+  if (tally == nullptr) return {};
+  const auto parent = added_.find(tally->row.parent);
+  if (more.directories <= 0 || parent == added_.end() || parent->second.directories <= 0)
+    return climb(directory, more, 1);
+  change(*tally, more, 1);
+  parent->second.add(more);
+  return {};
+}
+
+void TreeTallies::change(Open& tally, const TallyRow& more, int sign) const {
+  tally.row.add(more, sign);
+  tally.row.changed_ms = std::max(tally.row.changed_ms, now_ms_);
+  tally.changed = true;
+}
+
 Result<void> TreeTallies::climb(Ino directory, TallyRow more, int sign) {
   for (size_t level = 0; directory != 0 && level < kTallyLevelsMax; ++level) {
     DFS_VALUE(Open* const tally, open_or_make(directory));
     if (tally == nullptr || (more.is_empty() && tally->row.changed_ms >= now_ms_)) break;
-    tally->row.add(more, sign);
-    tally->row.changed_ms = std::max(tally->row.changed_ms, now_ms_);
-    tally->changed = true;
+    change(*tally, more, sign);
     directory = tally->row.parent;
   }
   return {};

@@ -38,6 +38,8 @@ class TreeTallies {
   // Null if the directory does not exist.
   Result<Open*> open_or_make(Ino directory);
   Result<std::optional<Ino>> parent_of(Ino directory);
+  Result<void> pass_up(Ino directory, const TallyRow& more);
+  void change(Open& tally, const TallyRow& more, int sign) const;
   Result<void> climb(Ino directory, TallyRow more, int sign);
   Result<void> attach(Ino directory, Open& tally);
   void write(Ino directory, const Open& tally);

@@ -127,6 +127,20 @@ TEST_SUITE("monitor") {
     CHECK(to_json(told) == to_json(machine.count(SpaceCount::Scope::all)));
   }
 
+  TEST_CASE("tallies: one command makes a chain of 2,000 directories") {
+    TalliedMachine machine;
+    std::string path;
+    for (int level = 0; level < 2000; ++level) path += "/d";
+    machine.must(machine.make_dir("/d/d", true));
+    machine.must(machine.make_dir(path, true));
+    Rows rows(*machine.table);
+    for (const size_t level : {1, 2, 3, 1000, 2000}) {
+      const Ino ino = machine.must(machine.stat(path.substr(0, 2 * level))).ino;
+      CHECK(machine.must(rows.require<TallyRow>(keys::tally(ino))).directories ==
+            2001 - static_cast<int64_t>(level));
+    }
+  }
+
   TEST_CASE("tallies: df reads as many rows for a million names as for a thousand") {
     const auto rows_for = [](Ino names) {
       TalliedMachine machine(kCodesLevel);
