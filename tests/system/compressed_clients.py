@@ -18,7 +18,7 @@ from python_client import module, refusal
 from python_package import client_of
 from python_packs import released_client
 from python_pools import released_package
-from repair import fsck
+from repair import fsck, wait_whole
 from rolling_upgrade import old_programs
 from shrinkable import FORMATS, FRAME, add_pools, logs, mixed, saved_of
 from support import (MIB, Skipped, brokers_of, check, check_equal, make_bytes, read_bytes, test,
@@ -186,6 +186,7 @@ def there_and_back(t, cluster, check_content):
         saved = sum(pool["saved_bytes"] for pool in cluster.status()["savings"])
         check(saved > 4 * MIB if flags == ["--compress"] else saved == 0, f"{flags} saves {saved}")
         check_content()
+        wait_whole(cluster)
         cluster.ctl("fsck")
 
 

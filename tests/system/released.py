@@ -10,6 +10,7 @@ from locks import holding, interrupt
 from marks import about_failures, keeps_history, shows
 from mounting import Mount, token_for_others
 from network import HostCluster
+from repair import wait_whole
 from support import ROOT, check, check_equal, read_bytes, test, wait_until, write_bytes
 
 about_failures.whole_file(__name__)
@@ -121,6 +122,7 @@ def data_of_25df456_are_read_and_written_through_a_mount(t):
         cluster.ctl("get", "--at", snapshot, path, t.path("got"))
         check_equal(hashlib.sha256(read_bytes(t.path("got"))).hexdigest(), wanted,
                     f"{path} in the snapshot {snapshot}")
+    wait_whole(cluster)
     check_equal(cluster.ctl("--json", "fsck").json[-1]["findings"], 0, "the findings of fsck")
 
 

@@ -11,6 +11,7 @@ from marks import about_failures, keeps_history, separate_daemons, shows
 from mounting import Mount, token_for_others
 from people import DENIED, Person
 from released import change_through, manifest_of, unpack
+from repair import wait_whole
 from s3_client import S3
 from support import check, check_equal, make_bytes, read_bytes, test
 
@@ -52,6 +53,7 @@ def check_files(t, cluster):
     for name, wanted in sums_of("monday:").items():
         cluster.ctl("get", "--at", "snapshot:monday", name.removeprefix("monday:"), t.path("got"))
         check_sum(read_bytes(t.path("got")), wanted, name)
+    wait_whole(cluster)
     cluster.ctl("fsck")
 
 
@@ -104,6 +106,7 @@ def data_of_5b61899_open_and_take_changes(t):
     for path, wanted in (("/plain/new", new), ("/posix/first-name", new),
                          ("/posix/many-slices", before + read_bytes(t.source(5000)))):
         check(cluster.get_bytes(path) == wanted, f"the content of {path}")
+    wait_whole(cluster)
     cluster.ctl("fsck")
 
 
@@ -187,4 +190,5 @@ def data_of_5b61899_are_read_and_written_through_a_mount(t):
     for name, wanted in sums_of("monday:").items():
         cluster.ctl("get", "--at", "snapshot:monday", name.removeprefix("monday:"), t.path("got"))
         check_sum(read_bytes(t.path("got")), wanted, name)
+    wait_whole(cluster)
     cluster.ctl("fsck")

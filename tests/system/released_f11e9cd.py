@@ -91,6 +91,7 @@ def open_cluster(t):
     cluster.launch_nodes()
     cluster.log_in()
     cluster.wait_nodes("up", NODES, 120)
+    wait_whole(cluster)  # the nodes run on copies of their disks, so they compare their blocks
     return cluster
 
 
@@ -170,7 +171,6 @@ def data_of_f11e9cd_open_and_its_jobs_go_on(t):
                    webhook.certificate, "--s3-webhook-token",
                    "hook=@" + private_file(t.path("token"), TOKEN.encode()))
     check_trees(cluster)
-    wait_whole(cluster)
     cluster.ctl("fsck")
     check_pools_and_jobs(cluster)
     check_groups(cluster)
