@@ -1,5 +1,6 @@
 """Prints each failure at once, a line for each step, and the sum at the end."""
 import dataclasses
+import itertools
 import re
 import time
 from pathlib import Path
@@ -13,6 +14,8 @@ TIMED = (re.compile(r"^(?:PASS|FAIL) +([\d.]+) s +(\S+)", re.M),
 FAULT = re.compile(r"^FAIL |FAILED|ERROR: |runtime error| error: ")
 WARNING = re.compile(r"^\S+: .*\bwarning: .*", re.M)
 EXCERPT_LINES = 120
+SUMMARY_LINES = 12
+SUMMARY_COLUMNS = 300
 
 
 @dataclasses.dataclass
@@ -32,6 +35,7 @@ class Report:
         self._steps: dict[str, Step] = {}  # those that have no line yet
         self._passed = self._failed = 0
         self._skipped: list[str] = []
+        self._failures: dict[str, list[str]] = {}  # the first lines, by the name of the piece
         self._times: set[tuple[float, str]] = set()
 
     def log_of(self, piece: Piece) -> Path:
@@ -48,6 +52,7 @@ class Report:
         step.ended = time.monotonic()
         if outcome.failed:
             show(f"{piece.name} FAILED, see {log}", excerpt(output))
+            self._failures[piece.name] = first_fault(output)
         elif piece.builds and not self._allows_warnings and (warnings := WARNING.findall(output)):
             outcome = dataclasses.replace(outcome, failed=1)
             show(f"{piece.name} has warnings, see {log}", warnings[:EXCERPT_LINES])
@@ -65,6 +70,9 @@ class Report:
         """The exit status."""
         for name in list(self._steps):
             self._close(name)
+        # Many systems for CI show only the end of a long output.
+        for name, lines in self._failures.items():
+            show(f"\nfailed: {name}", lines)
         print("\nthe slowest tests, in seconds:")
         for seconds, name in sorted(self._times, reverse=True)[:10]:
             print(f"  {seconds:.1f} {name}")
@@ -91,6 +99,11 @@ def excerpt(output: str) -> list[str]:
     start = next((number - 6 for number, line in enumerate(lines) if FAULT.search(line)),
                  len(lines) - EXCERPT_LINES)
     return lines[max(start, 0):][:EXCERPT_LINES]
+
+
+def first_fault(output: str) -> list[str]:
+    lines = itertools.dropwhile(lambda line: not FAULT.search(line), output.splitlines())
+    return [line[:SUMMARY_COLUMNS] for line in itertools.islice(lines, SUMMARY_LINES)]
 
 
 def show(title: str, lines: list[str]) -> None:

@@ -51,6 +51,14 @@ def test_sh_fails_on_unit_tests_that_end_early_and_on_a_failed_build(t):
 
 
 @test
+def test_sh_names_each_failure_again_at_its_end(t):
+    tree = Tree(t)
+    tree.write({"build/release/bin/dfs_tests": UNITS % "echo ERROR: the cause; seq 200; exit 1"})
+    end = tree.start("--only", "unit/").finish(1).out.partition("\nfailed: unit/")[2]
+    check("| ERROR: the cause" in end and "| 20" not in end, end)
+
+
+@test
 def test_sh_refuses_flags_without_sense(t):
     tree = Tree(t)
     for flags, status, words in (("--minutes 5", 2, "always runs in full"),
