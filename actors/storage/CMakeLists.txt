@@ -38,7 +38,9 @@ dfs_library(dfs_storage
   blocks/recovery.cc
   blocks/resting_space.cc
   blocks/segment_format.cc
-  blocks/segment_io.cc
+  blocks/checksums.cc
+  blocks/segment_reads.cc
+  blocks/segment_writes.cc
   blocks/segments.cc)
 target_link_libraries(dfs_storage
   PUBLIC dfs_bus dfs_cipher dfs_disk dfs_grant dfs_node_probe PRIVATE dfs_client)

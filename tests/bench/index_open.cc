@@ -16,7 +16,7 @@
 
 #include "actors/disk/posix_disk.h"
 #include "actors/storage/blocks/recovery.h"
-#include "actors/storage/blocks/segment_io.h"
+#include "actors/storage/blocks/segment_writes.h"
 #include "actors/table/rocks_table.h"
 
 namespace {

@@ -7,8 +7,16 @@
 add_executable(fuzz_decode decode.cc)
 target_link_libraries(fuzz_decode PRIVATE dfs_messages)
 target_link_options(fuzz_decode PRIVATE -fsanitize=fuzzer)
-add_executable(fuzz_frames frames.cc ${PROJECT_SOURCE_DIR}/messages/frames/frames.cc)
-target_link_libraries(fuzz_frames PRIVATE dfs_messages zstd)
+add_executable(fuzz_frames
+  frames.cc
+  ${PROJECT_SOURCE_DIR}/messages/crypto/cipher.cc
+  ${PROJECT_SOURCE_DIR}/messages/crypto/hashes.cc
+  ${PROJECT_SOURCE_DIR}/messages/crypto/libcrypto.cc
+  ${PROJECT_SOURCE_DIR}/messages/frames/frames.cc
+  ${PROJECT_SOURCE_DIR}/messages/key_wrap.cc
+  ${PROJECT_SOURCE_DIR}/messages/packs/pack_format.cc
+  ${PROJECT_SOURCE_DIR}/messages/secure_random.cc)
+target_link_libraries(fuzz_frames PRIVATE dfs_messages sodium zstd ${CMAKE_DL_LIBS})
 target_link_options(fuzz_frames PRIVATE -fsanitize=fuzzer)
 add_executable(fuzz_segment
   segment.cc
@@ -17,7 +25,9 @@ add_executable(fuzz_segment
   ${PROJECT_SOURCE_DIR}/actors/storage/blocks/block_index.cc
   ${PROJECT_SOURCE_DIR}/actors/storage/blocks/recovery.cc
   ${PROJECT_SOURCE_DIR}/actors/storage/blocks/segment_format.cc
-  ${PROJECT_SOURCE_DIR}/actors/storage/blocks/segment_io.cc
+  ${PROJECT_SOURCE_DIR}/actors/storage/blocks/checksums.cc
+  ${PROJECT_SOURCE_DIR}/actors/storage/blocks/segment_reads.cc
+  ${PROJECT_SOURCE_DIR}/actors/storage/blocks/segment_writes.cc
   ${PROJECT_SOURCE_DIR}/tests/sim/sim_disk.cc)
 target_link_libraries(fuzz_segment PRIVATE dfs_messages)
 target_link_options(fuzz_segment PRIVATE -fsanitize=fuzzer)

@@ -6,7 +6,8 @@
 #include <cstring>
 
 #include "actors/storage/blocks/recovery.h"
-#include "actors/storage/blocks/segment_io.h"
+#include "actors/storage/blocks/segment_reads.h"
+#include "actors/storage/blocks/segment_writes.h"
 #include "actors/table/mem_table.h"
 #include "messages/encoding/crc32c.h"
 #include "tests/sim/sim_disk.h"

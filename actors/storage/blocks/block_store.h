@@ -1,5 +1,5 @@
 // The storage engine: blocks on one disk. Decisions (where an extent goes, what is finished, what
-// the index says) are made here, on the actor's thread; segment_io does the work on the pool.
+// the index says) are made here, on the actor's thread; the pool writes and reads the segments.
 #pragma once
 
 #include <deque>

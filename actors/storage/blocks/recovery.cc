@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/storage/blocks/segment_io.h"
+#include "actors/storage/blocks/segment_writes.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs::storage {

@@ -9,7 +9,8 @@
 
 #include "actors/storage/blocks/block_index.h"
 #include "actors/storage/blocks/recovery.h"
-#include "actors/storage/blocks/segment_io.h"
+#include "actors/storage/blocks/segment_reads.h"
+#include "actors/storage/blocks/segment_writes.h"
 #include "broker/bus.h"
 #include "messages/lru_list.h"
 

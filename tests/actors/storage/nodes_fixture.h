@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/storage/blocks/segment_io.h"
+#include "actors/storage/blocks/segment_writes.h"
 #include "actors/storage/storage.h"
 #include "broker/announcer.h"
 #include "broker/calls.h"
