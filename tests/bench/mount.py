@@ -26,7 +26,7 @@ from support import MIB, Failed, Skipped  # noqa: E402
 
 USUAL_ROWS = ("tar", "grep", "make", "rm", "clone", "status", "cp", "rsync", "npm", "sqlite",
               "files")
-ALL_ROWS = (*USUAL_ROWS, "files-1", "fsync", "large", "status-many")
+ALL_ROWS = (*USUAL_ROWS, "files-1", "fsync", "unlink", "writes", "idle", "large", "status-many")
 
 
 def can_run(label: str, programs: Sequence[str]) -> bool:
@@ -119,13 +119,17 @@ def parse_options() -> argparse.Namespace:
         help=f"all, or some of {', '.join(mount_subjects.ALL)}; by default without null")
     add("--heads", type=some_of(1, 3, 5), default=(1, 3), metavar="N,…", help="by default 1,3")
     add("--secure", action="store_true", help="clusters with keys")
+    add("--servers", action="store_true", help="one `dfsd server` for each head, up to three")
     add("--rounds", type=positive, default=3)
     add("--headers", type=positive, default=1181, help="files in the tree")
     add("--commits", type=positive, default=200, help="of the rows sqlite and fsync")
     add("--small-files", type=positive, default=250, help="for each of the 8 programs")
     add("--mib", type=positive, default=1024, help="of the row large")
     add("--git-files", type=positive, default=50000, help="of the row status-many")
-    return parser.parse_args()
+    options = parser.parse_args()
+    if options.servers and max(options.heads) > 3:
+        parser.error("--servers starts one or three servers; give --heads 1,3")
+    return options
 
 
 def main() -> int:
@@ -134,7 +138,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with contextlib.ExitStack() as stack:
         def context_of(bin_directory: str) -> Any:
-            conditions = dataclasses.replace(QUIET, keys=options.secure)
+            conditions = dataclasses.replace(QUIET, keys=options.secure or options.servers)
             context = Context(bin_directory, False, conditions)
             stack.callback(context.close, False)
             return context

@@ -10,6 +10,7 @@ from mount_inputs import GIT, Inputs
 from mount_subjects import Subject
 
 CACHE_SECONDS = 1.2  # the kernel keeps the names and attributes of each mount for a second
+IDLE_SECONDS = 5
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,6 +69,15 @@ def rows_of(inputs: Inputs, options: argparse.Namespace) -> dict[str, Row]:
         "fsync": Row("write 4 KiB and fsync",
                      lambda: Work(("fsyncs", options.commits), options.commits), unit="ms",
                      needs_content=False),
+        "unlink": Row("unlink of empty files",
+                      lambda: Work(("shell", "rm empty/*"), options.headers,
+                                   f"mkdir empty; cd empty; seq {options.headers} | xargs touch"),
+                      unit="per s"),
+        "writes": Row("random write and fsync",
+                      lambda: Work(("random_writes", options.commits), options.commits,
+                                   "head -c 16M /dev/urandom > written"), unit="per s"),
+        "idle": Row("idle, for each second",
+                    lambda: Work(("shell", f"sleep {IDLE_SECONDS}"), IDLE_SECONDS)),
     }
 
 
@@ -79,9 +89,9 @@ def measure(row: Row, subject: Subject, folder: str, figures: Figures) -> None:
         subject.timed(folder, *work.command)
         time.sleep(CACHE_SECONDS)
     os.sync()  # what the last turn left in the page cache must not slow this one
-    before = subject.counts()
+    before = subject.counts() | subject.costs()
     seconds = subject.timed(folder, *work.command, writes=not row.again)
-    after = subject.counts()
+    after = subject.costs() | subject.counts()
     value = {"s": seconds, "ms": 1000 * seconds, "per s": work.count / seconds}[row.unit]
     figures.add(f"{row.label}, {row.unit}", subject.name, value)
     for name, first in before.items():

@@ -8,14 +8,16 @@ from typing import Any, Sequence
 import mount_timer
 import peers
 from head_rates import heads_label
+from kernel_counts import costs_of, disk_flushes
 from measures import cpu_of, output_of
 from mounting import Mount, has_write_back
+from server_cluster import ServerCluster
 from support import wait_until
 from systems import COPIES, NODES
 
 USUAL = ("default", "write-back", "old", "moosefs", "seaweedfs", "local")
 ALL = (*USUAL, "null")
-Counts = dict[str, int | None]  # None where a build does not tell
+Counts = dict[str, float | None]  # None where a build does not tell
 
 
 class Subject:
@@ -38,6 +40,10 @@ class Subject:
     def counts(self) -> Counts:
         return {}
 
+    def costs(self) -> Counts:
+        """The kernel counts these, so a look at them costs the subject nothing."""
+        return {"flushes of all disks": disk_flushes()}
+
     def cpu_seconds(self) -> float | None:
         return None if self.pid is None else cpu_of(self.pid)
 
@@ -45,18 +51,22 @@ class Subject:
 class Zdfs(Subject):
     """A mount of a directory that no other subject uses."""
 
-    def __init__(self, cluster: Any, heads: int, mode: str) -> None:
+    def __init__(self, cluster: Any, label: str, mode: str) -> None:
         self.cluster = cluster
         self.remote = "/" + mode
         self.write_back = mode == "write-back"
         cluster.ctl("mkdir", self.remote)
         self.mount = Mount(cluster, *(["write-back"] if self.write_back else []), path=self.remote)
         self.pid = self.mount.pid
-        super().__init__(f"{mode}, {heads_label(heads)}", self.mount.directory)
+        super().__init__(f"{mode}, {label}", self.mount.directory)
 
     def counts(self) -> Counts:
         return {"requests": self.mount.listed()["status"].get("requests"),
                 "log entries": self.cluster.status().get("applied")}
+
+    def costs(self) -> Counts:
+        return {**costs_of([self.mount.pid, *map(self.cluster.pid, self.cluster.names)]),
+                **super().costs()}
 
 
 class NullFs(Subject):
@@ -84,12 +94,19 @@ def start_peers(context: Any, wanted: Sequence[str]) -> list[Subject]:
     return [Subject(peer.name, peer.mount, peer.inside) for peer in found]
 
 
-def start_mounts(context: Any, heads: int, modes: Sequence[str]) -> list[Subject]:
+def start_mounts(context: Any, heads: int, modes: Sequence[str], servers: bool) -> list[Subject]:
     """The modes share a cluster, so that fewer idle processes take the processor."""
     if not modes:
         return []
-    cluster = context.cluster(heads=heads, storages=NODES, replicas=COPIES)
-    return [Zdfs(cluster, heads, mode) for mode in modes]
+    label = heads_label(heads)
+    if servers:
+        cluster: Any = ServerCluster(context, context.path(f"servers-{heads}"))
+        context.clusters.append(cluster)
+        cluster.up(heads).wait_heads(heads)
+        label = label.replace("head", "server")
+    else:
+        cluster = context.cluster(heads=heads, storages=NODES, replicas=COPIES)
+    return [Zdfs(cluster, label, mode) for mode in modes]
 
 
 def start(context: Any, old_context: Any, options: argparse.Namespace) -> list[Subject]:
@@ -101,9 +118,9 @@ def start(context: Any, old_context: Any, options: argparse.Namespace) -> list[S
     others = start_peers(context, wanted)  # first, or their namespaces would hold our mounts
     subjects: list[Subject] = []
     for heads in options.heads:
-        subjects += start_mounts(context, heads, modes)
+        subjects += start_mounts(context, heads, modes, options.servers)
         if old_context and "old" in wanted:
-            subjects += start_mounts(old_context, heads, ["old"])
+            subjects += start_mounts(old_context, heads, ["old"], options.servers)
     subjects += others
     if "local" in wanted:
         os.mkdir(context.path("local"))

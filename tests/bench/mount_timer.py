@@ -79,10 +79,22 @@ def random_reads(_barrier: Barrier, count: str) -> float:
             lambda: [os.pread(file.fileno(), len(PAGE), page * len(PAGE)) for page in pages])
 
 
+def random_writes(_barrier: Barrier, count: str) -> float:
+    """Overwrites pages of the file `written`, and syncs each."""
+    with open("written", "r+b", buffering=0) as file:
+        pages = range(os.path.getsize("written") // len(PAGE))
+
+        def write() -> None:
+            for page in random.Random(0).choices(pages, k=int(count)):
+                os.pwrite(file.fileno(), PAGE, page * len(PAGE))
+                os.fsync(file)
+        return seconds_of(write)
+
+
 def main() -> None:
     kinds: dict[str, Callable[..., float]] = {
         "shell": shell, "commits": commits, "files": files, "fsyncs": fsyncs,
-        "random_reads": random_reads}
+        "random_reads": random_reads, "random_writes": random_writes}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--barrier", action="store_true", help="the work ends with `sync .`")
     parser.add_argument("kind", choices=kinds)

@@ -1,4 +1,4 @@
-"""A cluster of one or two `dfsd server`, as users start it. Most tests of the doors get one."""
+"""A cluster of up to three `dfsd server`, as users start it. Most tests of doors get one."""
 import os
 import random
 import re
@@ -34,7 +34,7 @@ class ServerCluster(Cluster):
         self._log_in(welcome["password"])
         if not s3:
             self.ctl("rm", "-r", "/s3")
-        if storages == 2:
+        for _ in range(1, storages):
             self._start_server(*flags, "--join", welcome["invitation"])
 
         def is_grown():
