@@ -228,4 +228,9 @@ target_compile_options(mount.zdfs PRIVATE -fexceptions)
 dfs_link_first(mount.zdfs ${hot_client} dfs_mount dfs_fuse)
 add_dependencies(dfsctl mount.zdfs)
 
+add_library(dfs_cached_pid OBJECT cached_pid.cc)
+foreach(program IN ITEMS dfsd dfsctl mount.zdfs)
+  target_link_libraries(${program} PRIVATE dfs_cached_pid)
+endforeach()
+
 add_subdirectory(kube)
