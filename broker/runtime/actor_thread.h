@@ -54,6 +54,9 @@ struct ActorSettings {
   std::shared_ptr<HeadBook> heads = {};
   // Actors of this process reach its endpoint by a direct link. They prove no key there.
   bool listens_directly = false;
+  // While the actor sleeps, the sender on a direct link runs its handler, and wakes no thread. This
+  // is for an actor that only passes messages on, and keeps nothing in its thread.
+  bool runs_on_senders = false;
 };
 
 class ActorThread {

@@ -69,6 +69,7 @@ void Broker::State::open(zmq::context_t& context, const BrokerSettings& settings
   actor.link_messages_max = settings.link_messages_max;
   actor.security = settings.security;
   actor.audience = Audience::all;
+  actor.runs_on_senders = true;
   if (!settings.inproc.empty()) actor.listen_also.push_back(settings.inproc);
   router = std::make_unique<ActorThread>(
       context, actor, [&](Bus& bus) { return std::make_unique<Router>(bus, settings.router); });

@@ -31,11 +31,23 @@ struct DirectLinks::Inbox {
   Inbox() { DFS_ASSERT(bell >= 0); }
   ~Inbox() { close(bell); }
 
+  // Several letters are worth a thread of their own.
+  bool has_one_letter() {
+    const std::lock_guard lock(mutex);
+    return letters.size() == 1;
+  }
+  bool serve_here() {
+    const std::unique_lock lock(turn, std::try_to_lock);
+    return lock && serve && has_one_letter() && serve();
+  }
+
   const int bell = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
   std::atomic<bool> open = true;  // changes under the mutex
   std::mutex mutex;
   std::deque<Letter> letters;
   bool sleeping = false;
+  std::mutex turn;  // guards `serve`, and all that it uses
+  std::function<bool()> serve;
 };
 
 struct DirectLinks::Listeners {
@@ -109,7 +121,9 @@ Result<void> DirectLinks::send(const Link& link, Envelope envelope) {
 }
 
 void DirectLinks::wake_receivers() {
-  for (const std::shared_ptr<Inbox>& inbox : to_wake_) (void)eventfd_write(inbox->bell, 1);
+  for (const std::shared_ptr<Inbox>& inbox : to_wake_) {
+    if (!inbox->serve_here()) (void)eventfd_write(inbox->bell, 1);
+  }
   to_wake_.clear();
 }
 
@@ -121,6 +135,11 @@ bool DirectLinks::prepare_to_sleep() {
   const std::lock_guard lock(inbox_->mutex);
   inbox_->sleeping = inbox_->letters.empty();
   return inbox_->sleeping;
+}
+
+void DirectLinks::offer_turn(std::function<bool()> serve) {
+  const std::lock_guard lock(inbox_->turn);
+  inbox_->serve = std::move(serve);
 }
 
 std::vector<Envelope> DirectLinks::take(size_t batch, bool signalled) {

@@ -2,6 +2,7 @@
 // an actor that sleeps costs a system call. Each bus has one DirectLinks, for its own thread.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -35,6 +36,9 @@ class DirectLinks {
   int descriptor() const;
   // False if envelopes wait already.
   bool prepare_to_sleep();
+  // The sender of a single envelope calls `serve` on its own thread, in place of a wake-up. It
+  // returns whether this side may sleep on. An empty one ends the offer, and waits for such a call.
+  void offer_turn(std::function<bool()> serve);
   // The oldest envelopes. `signalled`: the descriptor was readable.
   std::vector<Envelope> take(size_t batch, bool signalled);
 

@@ -15,6 +15,9 @@ namespace {
 // Messages taken from one source before the others have their turn.
 constexpr size_t kBatch = 128;
 constexpr size_t kTimerBatch = 1024;
+// A long sleep lasts a little longer, so that timers with the same period share one wake-up.
+constexpr int kSlackShare = 32;
+constexpr Duration kSlackMax = std::chrono::milliseconds(10);
 constexpr size_t kComplaintsMax = 256;  // peers; beyond that, complaints are counted only
 
 // The places of the fixed items, of which a negative descriptor is skipped.
@@ -185,7 +188,11 @@ void ZmqBus::log(Level level, std::string_view event, std::initializer_list<LogF
 
 int ZmqBus::wait_ms(Duration wait_max) {
   Duration wait = wait_max;
-  if (const auto next = timers_.next()) wait = std::min(wait, *next - now());
+  if (const auto next = timers_.next()) {
+    const Duration left = *next - now();
+    const Duration slack = std::chrono::floor<std::chrono::milliseconds>(left / kSlackShare);
+    wait = std::min(wait, left + std::min(slack, kSlackMax));
+  }
   if (!broken_.empty()) wait = Duration::zero();
   // Rounded up: a timer must not fire early, nor the loop spin until it is due.
   return static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(
@@ -219,14 +226,33 @@ bool ZmqBus::anything_due() const {
                      [](const Connection* c) { return c->due || c->watcher_due; });
 }
 
-// Notes what is due. True when `wake_fd` is readable.
-bool ZmqBus::poll_items(Duration wait_max) {
-  readable_.clear();
-  if (direct_) direct_->wake_receivers();
-  const bool sleeps = !anything_due() && (!direct_ || direct_->prepare_to_sleep());
+std::span<const size_t> ZmqBus::wait_for_items(Actor& actor, Duration wait_max) {
+  DirectLinks* const direct = direct_.get();
+  if (direct != nullptr) direct->wake_receivers();
+  const bool sleeps = !anything_due() && (direct == nullptr || direct->prepare_to_sleep());
   const int timeout = sleeps ? wait_ms(wait_max) : 0;
+  if (!sleeps || direct == nullptr || !settings_.runs_on_senders) return poller_.wait(timeout);
+  direct->offer_turn([this, &actor] { return serve_for_sender(actor); });
+  const std::span<const size_t> items = poller_.wait(timeout);
+  direct->offer_turn(nullptr);
+  return items;
+}
+
+// Another thread calls this while the own one is in the poller. So it leaves the items of the
+// poller alone. True if nothing is left for the own thread.
+bool ZmqBus::serve_for_sender(Actor& actor) {
+  const std::optional<Instant> alarm = timers_.next();
+  serve_direct_links(actor);
+  if (due_.router) serve_router(actor);
+  direct_->wake_receivers();
+  return items_valid_ && !anything_due() && timers_.next() == alarm && direct_->prepare_to_sleep();
+}
+
+// Notes what is due. True when `wake_fd` is readable.
+bool ZmqBus::poll_items(Actor& actor, Duration wait_max) {
+  readable_.clear();
   bool woken = false;
-  for (const size_t item : poller_.wait(timeout)) {
+  for (const size_t item : wait_for_items(actor, wait_max)) {
     woken |= item == kWakeItem;
     due_.results |= item == kResultsItem;
     due_.router |= item == kRouterItem;
@@ -267,7 +293,7 @@ void ZmqBus::serve_watched() {
 
 bool ZmqBus::turn(Actor& actor, Duration wait_max) {
   if (!items_valid_) list_poll_items();
-  const bool woken = poll_items(wait_max);
+  const bool woken = poll_items(actor, wait_max);
   serve_due(actor);
   serve_watched();
   // Last, so that an answer that waits here already, after this thread got no processor for a

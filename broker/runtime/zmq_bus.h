@@ -125,7 +125,9 @@ class ZmqBus : public Bus, public Watching {
   int wait_ms(Duration wait_max);
   void list_poll_items();
   bool anything_due() const;
-  bool poll_items(Duration wait_max);
+  std::span<const size_t> wait_for_items(Actor& actor, Duration wait_max);
+  bool serve_for_sender(Actor& actor);
+  bool poll_items(Actor& actor, Duration wait_max);
   void serve_due(Actor& actor);
   void serve_watched();
   Result<void> send_when_named(Connection& connection, Envelope envelope);
