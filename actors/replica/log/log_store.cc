@@ -15,6 +15,8 @@ namespace {
 // Overwriting zeros that are already on the disk lets fdatasync write data alone; a file that grows
 // makes it commit the file system's journal too. So zeros are written ahead, this far at a time.
 constexpr uint64_t kZeroedAhead = 1 << 20;
+// The kernel caches a large write as one large folio, and then walks all of it for each record.
+constexpr size_t kZerosAtOnce = 32 << 10;
 
 constexpr uint64_t kSpareBytes = 4 << 20;
 
@@ -22,6 +24,17 @@ std::string hex16(uint64_t value) {
   char digits[17];
   std::snprintf(digits, sizeof digits, "%016llx", static_cast<unsigned long long>(value));
   return digits;
+}
+
+// All behind the first `records` bytes are zeros.
+Result<void> write_with_zeros(File& file, uint64_t at, std::string_view bytes, size_t records) {
+  for (size_t wanted = records + kZerosAtOnce; !bytes.empty(); wanted = kZerosAtOnce) {
+    const std::string_view piece = bytes.substr(0, wanted - (at + wanted) % kZerosAtOnce);
+    DFS_CHECK(file.write_at(at, piece.data(), piece.size()));
+    at += piece.size();
+    bytes.remove_prefix(piece.size());
+  }
+  return {};
 }
 
 Error not_a_change(const LogEntry& entry, const Error& why) {
@@ -288,7 +301,7 @@ Result<void> LogStore::write_tail(std::string bytes) {
     zeroed_ = std::max(end, std::min(ahead, segments_.back().room));
     bytes.resize(zeroed_ - at, '\0');
   }
-  if (auto written = tail_->write_at(at, bytes.data(), bytes.size()); !written) {
+  if (auto written = write_with_zeros(*tail_, at, bytes, end - at); !written) {
     // Reserved space does not help where a file system writes everything to a new place.
     unfinished_ = bytes.size();
     zeroed_ = zeroed;
