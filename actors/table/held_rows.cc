@@ -60,7 +60,8 @@ void HeldRows::each_change(
 }
 
 void HeldRows::handed_over() {
-  known_ = std::exchange(changed_, {});
+  known_.swap(changed_);
+  changed_.clear();  // it keeps its buckets
   kinds_.reset();
   bytes_ = 0;
 }

@@ -153,9 +153,11 @@ class RocksTable : public Table {
   }
 
   bool keeps_up() override {
-    if (!db_) return true;
-    return settings_.write_ahead_log || number_of(rocksdb::DB::Properties::kCurSizeAllMemTables) <
-                                            settings_.write_buffer_bytes() * 3 / 2;
+    if (!db_ || settings_.write_ahead_log || !may_be_full_.exchange(false)) return true;
+    const uint64_t bytes = number_of(rocksdb::DB::Properties::kCurSizeAllMemTables);
+    const bool is_full = bytes >= settings_.write_buffer_bytes() * 3 / 2;
+    if (is_full) may_be_full_ = true;
+    return !is_full;
   }
 
   Result<std::optional<std::string>> checkpoint(Disk& disk, const std::string& directory,
@@ -315,6 +317,7 @@ class RocksTable : public Table {
     options.sync = synced;
     options.no_slowdown = !settings_.write_ahead_log;
     const rocksdb::Status status = db_->Write(options, &changes);
+    may_be_full_ = true;
     if (!status.ok()) return error("write", status);
     return {};
   }
@@ -415,6 +418,7 @@ class RocksTable : public Table {
   Database db_;    // none: the rows are lost, and damage_ says why
   RocksDamage damage_;
   std::atomic<uint64_t> failed_reads_ = 0;
+  std::atomic<bool> may_be_full_ = true;  // only a write fills the buffers of RocksDB
   std::mutex mutex_;             // of held_, which flush() and checkpoint() hand over on the pool
   HeldRows held_;                // nothing with a write-ahead log
   LookUps look_ups_;             // likewise
