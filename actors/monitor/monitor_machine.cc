@@ -194,6 +194,20 @@ Outcome MonitorMachine::apply(const Command& command, Table& table, Batch& batch
   return outcome;
 }
 
+// The lock machine changes its memory in apply().
+bool MonitorMachine::can_prepare(Type type) const {
+  return knows(type) && !lock_.knows(type);
+}
+
+void MonitorMachine::forget_prepared() {
+  leases_changed_.clear();
+  conflicts_.clear();
+  cluster_changed_ = false;
+  groups_changed_.clear();
+  events_.clear();
+  joined_.clear();
+}
+
 void MonitorMachine::applied(const Command& command, const Outcome& outcome) {
   if (lock_.knows(command.type)) return lock_.applied(command, outcome);
   const OperationRow* const operation = entry_row(command.type);

@@ -14,8 +14,8 @@
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/ways.h"
+#include "actors/replica/preparation.h"
 #include "actors/replica/section.h"
-#include "actors/replica/state_machine.h"
 #include "messages/events.h"
 
 namespace dfs {
@@ -24,7 +24,7 @@ class JoinedEntry;
 struct JoinedChange;
 struct OperationRow;
 
-class MonitorMachine : public StateMachine {
+class MonitorMachine : public PreparingMachine {
  public:
   // `table` is the one the Replica writes to.
   explicit MonitorMachine(Table& table);
@@ -34,6 +34,8 @@ class MonitorMachine : public StateMachine {
   Outcome apply(const Command& command, Table& table, Batch& batch) override;
   void applied(const Command& command, const Outcome& outcome) override;
   Result<void> loaded(Table& table) override;
+  bool can_prepare(Type type) const override;
+  void forget_prepared() override;
 
   // The map as the rows have it now.
   const ClusterView& cluster() const { return cluster_; }

@@ -17,6 +17,7 @@ dfs_library(dfs_replica
   members_copy.cc
   membership.cc
   peers.cc
+  preparation.cc
   proposals.cc
   proposer.cc
   recovery.cc

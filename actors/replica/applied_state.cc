@@ -5,6 +5,7 @@
 namespace dfs {
 
 Result<void> AppliedState::load() {
+  preparation_.forget();
   const auto row = tools_.table.get(kAppliedKey);
   if (!row) return row.error();
   row_ = AppliedRow();
@@ -35,6 +36,11 @@ void AppliedState::start_with(const AppliedRow& row, const ChangeMembers& member
   assume(row, members);
   members_log_ = {{row_.index, members_}};
   flushed_to_ = row_.index;
+}
+
+void AppliedState::prepare(const LogEntry& entry) {
+  DFS_ASSERT(entry.index == index() + 1);
+  if (preparation_.wants(entry)) preparation_.prepare(entry, tools_.table);
 }
 
 void AppliedState::change_members(const LogEntry& entry, LogIndex needed) {

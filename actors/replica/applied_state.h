@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/replica/members_copy.h"
+#include "actors/replica/preparation.h"
 #include "actors/replica/replay.h"
 #include "actors/replica/replies.h"
 #include "actors/replica/seat.h"
@@ -17,7 +18,8 @@ class AppliedState {
   AppliedState(ReplicaTools& tools, const ReplicaSeat& seat)
       : tools_(tools),
         seat_(seat),
-        replies_(tools.settings.replies_max, tools.settings.reply_ms_max) {}
+        replies_(tools.settings.replies_max, tools.settings.reply_ms_max),
+        preparation_(tools.machine) {}
 
   // Reads it from the table: at the start, and after a snapshot.
   Result<void> load();
@@ -26,9 +28,11 @@ class AppliedState {
   // The same at the start, when nothing older is known.
   void start_with(const AppliedRow& row, const ChangeMembers& members);
 
+  // Computes the rows of the next entry, and keeps them for apply().
+  void prepare(const LogEntry& entry);
   // Writes the rows of the next entry.
   Result<Outcome> apply(const LogEntry& entry, EntryEffect& effect) {
-    return apply_entry(entry, tools_.table, tools_.machine, replies_, row_, effect);
+    return apply_entry(entry, tools_.table, preparation_, replies_, row_, effect);
   }
   // That entry was a ChangeMembers. members_after() must still know the entries from `needed` on.
   void change_members(const LogEntry& entry, LogIndex needed);
@@ -58,6 +62,7 @@ class AppliedState {
   // What was applied lately of those, so that a checkpoint finds its own.
   std::deque<std::pair<LogIndex, ChangeMembers>> members_log_;
   Replies replies_;
+  Preparation preparation_;
   LogIndex flushed_to_ = 0;
   bool members_copied_ = false;
 };

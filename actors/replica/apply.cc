@@ -15,11 +15,10 @@ constexpr size_t kTurnBytes = 1 << 20;
 
 constexpr Duration kTableCatchesUp = std::chrono::milliseconds(20);
 
-// New entries bring a follower the commit of the former ones. The leader waits for the follower's
-// log and not for its table. So the follower has this time to save and answer before it applies.
-constexpr Duration kAnswerFirst = std::chrono::milliseconds(3);
-// The follower applies one entry of this size while its disk writes. A timer would cost more.
-constexpr size_t kQuickEntryBytes = 2048;
+// A follower gathers so many committed entries. In a batch, they find the code and the rows in the
+// processor's caches. The leader waits for a follower that saves, so that one gathers more.
+constexpr LogIndex kFollowerBatch = 16;
+constexpr LogIndex kSavingFollowerBatch = 64;
 
 constexpr uint64_t kHashFactor = 0x9e3779b97f4a7c15;
 
@@ -49,10 +48,7 @@ uint64_t mix(uint64_t hash, const Batch& batch) {
 }  // namespace
 
 void LogApplier::apply_committed() {
-  if (applying_later_ || reading_log_ || world_.installation.replacing ||
-      world_.applied.index() >= seat_.core().commit()) {
-    return;
-  }
+  if (!is_free() || world_.applied.index() >= seat_.core().commit() || gathers()) return;
   if (!world_.health.applies()) return;
   if (!tools_.table.keeps_up()) {
     world_.trimmer.set_flush_wanted(true);
@@ -86,18 +82,25 @@ void LogApplier::apply_committed() {
   tools_.loop.pump_again();
 }
 
-void LogApplier::let_answer_go_first() {
-  if (applying_later_ || world_.applied.index() >= seat_.core().commit()) return;
-  if (!has_one_quick_entry()) apply_later(kAnswerFirst);
+void LogApplier::prepare_next() {
+  const LogIndex next = world_.applied.index() + 1;
+  if (!seat_.leads() || next > seat_.core().log().last()) return;
+  if (!is_free() || world_.health.damaged()) return;
+  const auto entries = seat_.core().entries(next, 1);
+  if (entries && !entries->empty()) world_.applied.prepare(*entries->front());
 }
 
-bool LogApplier::has_one_quick_entry() const {
-  const LogIndex next = world_.applied.index() + 1;
-  if (next != seat_.core().commit() || world_.installation.replacing || !world_.health.applies()) {
-    return false;
-  }
-  const auto entries = seat_.core().entries(next, 1);
-  return entries && !entries->empty() && entries->front()->body.size() <= kQuickEntryBytes;
+bool LogApplier::is_free() const {
+  return !applying_later_ && !reading_log_ && !world_.installation.replacing;
+}
+
+// The next heartbeat ends the flow of entries, and so does the loss of the leader.
+bool LogApplier::gathers() const {
+  const raft::Raft& core = seat_.core();
+  const bool follows = core.role() == raft::Role::follower && core.leader() != 0;
+  if (!entries_flow_ || !follows || world_.follower_reads.waiting() > 0) return false;
+  const bool saves = core.log().stable() < core.log().last();
+  return core.commit() - world_.applied.index() < (saves ? kSavingFollowerBatch : kFollowerBatch);
 }
 
 void LogApplier::apply_later(Duration pause) {

@@ -30,13 +30,16 @@ class LogApplier {
 
   // Applies as much as one turn may. Call it from inside the pump.
   void apply_committed();
-  // A follower begins to save new entries. It applies a large batch before them a little later.
-  void let_answer_go_first();
+  // A leader computes the next entry before its commit. Call it from inside the pump.
+  void prepare_next();
+  // Whether the last message has brought entries. While they flow, a follower applies in batches.
+  void set_entries_flow(bool flow) { entries_flow_ = flow; }
 
   bool reading_log() const { return reading_log_; }  // for what is to be applied
 
  private:
-  bool has_one_quick_entry() const;  // and no other is to be applied
+  bool is_free() const;
+  bool gathers() const;
   void apply_later(Duration pause = Duration::zero());
   void apply_from_disk();
   void apply_all(const LogEntries& entries);
@@ -47,6 +50,7 @@ class LogApplier {
   const World world_;
   bool applying_later_ = false;  // a turn is due
   bool reading_log_ = false;
+  bool entries_flow_ = false;
 };
 
 }  // namespace dfs

@@ -151,6 +151,8 @@ void Replica::State::step(const Envelope& envelope, raft::Message message) {
   if (const auto* one = std::get_if<InstallSnapshot>(&message); one && health.damaged()) {
     offer = *one;
   }
+  const auto* const append = std::get_if<AppendEntries>(&message);
+  applier.set_entries_flow(append != nullptr && !append->entries.empty());
   core.step(seat.now(), std::move(message));
   if (core.diverged()) return fail(other_history(tools.settings.directory));
   for (const raft::Rollback& rollback : core.take_rollbacks()) {
@@ -159,8 +161,6 @@ void Replica::State::step(const Envelope& envelope, raft::Message message) {
   }
   if (offer) installer.consider_table(std::move(*offer));
   if (promise) staleness.await(*promise);
-  const bool save_begins = core.role() != raft::Role::leader && !writer.saving() && core.has_save();
-  if (save_begins) applier.let_answer_go_first();
   pump();
 }
 
@@ -195,6 +195,7 @@ void Replica::State::pump() {
     if (!seat.running()) break;
     changes.tend_members();
   } while (pump_again_);
+  if (seat.running()) applier.prepare_next();
   pumping_ = false;
   if (seat.running()) set_timer();
   close_when_idle();
