@@ -7,6 +7,11 @@ namespace {
 
 constexpr int64_t kStepBackMs = 10'000;
 constexpr size_t kEntryBytes = 64;  // about what an entry takes in a message besides its texts
+// While the active members keep up, a standby member waits for so many entries, or for a pause of
+// so many standby delays.
+constexpr LogIndex kCalmBatchEntries = 32;
+constexpr int kCalmDelays = 4;
+constexpr int kLoneHeartbeats = 5;  // between two rounds of a leader without other members
 
 }  // namespace
 
@@ -17,7 +22,7 @@ void Raft::lead(Time now) {
   }
   if (now >= standby_batch_at_) send_standby_batch();
   if (now >= heartbeat_at_) {
-    heartbeat_at_ = now + settings_.heartbeat;
+    heartbeat_at_ = now + settings_.heartbeat * (progress_.empty() ? kLoneHeartbeats : 1);
     end_standbys();
     begin_round(now);
     raise_level(now);
@@ -223,6 +228,11 @@ void Raft::advance_commit(Time now) {
   if (index <= commit_ || log_.term_at(index) != term()) return;
   set_commit(index);
   choose_standbys();
+  // No entry waits for a standby member, so its batch may grow.
+  if (standby_batch_at_ != Time::max() && commit_ == log_.last() && transfer_to_ == 0 &&
+      commit_ < standby_batch_end_ + kCalmBatchEntries) {
+    standby_batch_at_ = now + kCalmDelays * settings_.standby_delay;
+  }
   finish_change(now);
   if (role_ == Role::leader) confirm_reads(now);
 }
@@ -261,7 +271,10 @@ void Raft::append_own(Time now, LogEntry entry) {
   ++promise_;
   auto shared = std::make_shared<const LogEntry>(std::move(entry));
   log_.append(shared);
-  if (shared->type == ChangeMembers::kType) adopt(now, *shared);
+  if (shared->type == ChangeMembers::kType) {
+    adopt(now, *shared);
+    heartbeat_at_ = std::min(heartbeat_at_, now + settings_.heartbeat);
+  }
   plan_standby_batch(now);
 }
 
