@@ -11,8 +11,9 @@ constexpr Duration kLentAtLeast = std::chrono::minutes(1);  // before a file mak
 constexpr Duration kSecondNotice = std::chrono::milliseconds(300);
 constexpr size_t kAttributesAtOnce = 1024;
 constexpr size_t kNamesAtOnce = 256;
-constexpr Duration kNamesPause = std::chrono::milliseconds(2);   // for the notices of calls
-constexpr Duration kNamesWait = std::chrono::milliseconds(100);  // then the next ones go ahead
+constexpr Duration kNamesPause = std::chrono::milliseconds(2);    // for the notices of calls
+constexpr Duration kNamesGather = std::chrono::milliseconds(20);  // for more names to be due
+constexpr Duration kNamesWait = std::chrono::milliseconds(100);   // then the next ones go ahead
 
 }  // namespace
 
@@ -82,7 +83,7 @@ Task<void> LongCaches::drop_attributes(std::vector<Ino> inos) {
 Task<void> LongCaches::expire_names() {
   for (expiring_ = true; !endings_.empty();) {
     const Duration left = endings_.front().due - common_.bus.now();
-    DFS_AWAIT(sleep(common_.bus, std::max(left, kNamesPause)));
+    DFS_AWAIT(sleep(common_.bus, left > Duration::zero() ? left + kNamesGather : kNamesPause));
     std::vector<Ino> inos;
     while (!endings_.empty() && endings_.front().due <= common_.bus.now() &&
            inos.size() < kNamesAtOnce) {

@@ -7,8 +7,23 @@
 namespace dfs::mount {
 
 namespace {
+
 constexpr Duration kPrunePause = std::chrono::milliseconds(100);
+
+// The mount drops the kernel's pages at the end of an exclusive lock. A database then reads the
+// pages of its last commit again, and that needs no request.
+void remember_written(SliceReader& slices, const CommitWrites& request, const InodeInfo& after) {
+  if (request.edit != Edit::write || request.content.bytes.empty()) return;
+  size_t offset = 0;
+  for (const FileRange& range : request.ranges) {
+    SliceList list{.info = after, .until = range.end()};
+    list.slices.push_back({range, 0, 0, Blob{request.content.bytes.substr(offset, range.length)}});
+    slices.learn(range.offset, std::move(list));
+    offset += range.length;
+  }
 }
+
+}  // namespace
 
 MountedFile::MountedFile(MountCommon& common, Node node, const KnownInode& known)
     : refreshed(known.as_of.asked),
@@ -142,6 +157,7 @@ void MountedFile::end_commit(const CommitWrites& request, const Result<CommitWri
     if (request.edit == Edit::resize) ranges = {{reply->range.end(), kFileBytesMax}};
     if (rewrite) slices.changed(reply->info.version);
     slices.changed(reply->info.version, ranges);
+    if (has_locks) remember_written(slices, request, reply->info);
     if (!rewrite) ++info_.version;  // learn() takes any further step for another machine's
     learn(reply->info, {reply->receipt.index, asked});
     note();
