@@ -66,6 +66,8 @@ def request_rate(address: tuple[str, int], requests: Iterable[Request]) -> float
             check(ready, "the server does not answer")
             for key, _ in ready:
                 connection = key.data
+                # Garage sends the body only after the ACK for the head, which would take 40 ms.
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
                 size = connection.recv_into(buffer)
                 check(size, "the server has ended a connection")
                 if not under_way[connection].ends_with(buffer[:size]):
