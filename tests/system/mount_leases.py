@@ -9,7 +9,7 @@ import stat
 from gateway_client import log_in_administrator
 from leasing import (ATTEMPTS, GIT, LONG_SESSIONS, check_entries, counter, earn_lease,
                      earn_write_lease, leases_of, make_repository, make_tree, requests_for,
-                     small_cluster)
+                     small_cluster, status_of)
 from marks import about_failures, keeps_history, mostly_waits, shows, without_packer
 from mounting import Mount, as_user, fails_with, opened, token_for_others
 from people import add_user, administrator
@@ -47,6 +47,36 @@ def a_commit_of_sqlite_on_a_mount_needs_six_log_entries(t):
                   f"sqlite3 -bail $NEW/db < {inserts}\n"
                   f"test $(sqlite3 $NEW/db 'select count(*) from t') = {count}",
                   prepare="mkdir $NEW; sqlite3 $NEW/db 'create table t (a)'")
+
+
+@test
+@without_packer
+@keeps_history
+def a_mount_keeps_its_writes_under_a_lock_until_another_mount_writes(t):
+    cluster = small_cluster(t)
+    token = token_for_others(cluster)
+    own, other = Mount(cluster, token, TIMELESS), Mount(cluster, token)
+    content = bytearray(os.urandom(40 * 4096))
+    write_bytes(own / "db", content)
+
+    def commit(file, *offsets):
+        fcntl.lockf(file, fcntl.LOCK_EX)
+        check(os.pread(file, len(content), 0) == content, "the content under a new lock")
+        for offset in offsets:
+            content[offset:offset + 5000] = piece = os.urandom(5000)
+            os.pwrite(file, piece, offset)
+        fcntl.lockf(file, fcntl.LOCK_UN)
+
+    with opened(own / "db", os.O_RDWR) as first, opened(other / "db", os.O_RDWR) as second:
+        def needs_one_request():
+            before = status_of(own)["requests"]
+            commit(first, 100, 70_000)
+            return status_of(own)["requests"] == before + 1
+        commit(first, 0)
+        wait_until(needs_one_request, "a commit that reads nothing from the heads")
+        for turn in range(9):
+            commit(first if turn % 3 else second, 1000 * turn, 68_000 + turn)
+    check(cluster.get_bytes("/db") == content, "the content in the cluster")
 
 
 def check_second_readings(cluster, whose, make_mount):

@@ -7,6 +7,7 @@ namespace dfs::raft {
 namespace {
 
 constexpr Time kDelay = 5ms;
+constexpr Time kCalmDelay = 20ms;  // after a commit that leaves no entry waiting
 
 // Member 1 leads. The members with the highest numbers were the first to answer its last entry.
 struct WithStandby : Group {
@@ -17,7 +18,7 @@ struct WithStandby : Group {
     settle();
     write();
     for (MemberId member = voters; member > 1; --member) answer(member);
-    tick(1, kDelay);
+    tick(1, kCalmDelay);
     settle();
   }
 
@@ -56,9 +57,28 @@ TEST_SUITE("raft") {
       group.tick(1, 1ms);
     }
     CHECK(group.batches_for(2).empty());
-    CHECK(group.core(1).wake_at() == group[1].now + kDelay - 3ms);
+    CHECK(group.core(1).wake_at() == group[1].now + kCalmDelay - 1ms);
     group.wake(1);
     CHECK(group.batches_for(2) == Sizes{3});
+  }
+
+  TEST_CASE("a standby member gets its batch although the commits never pause") {
+    WithStandby group;
+    for (int i = 0; i < 40; ++i) {
+      group.write();
+      group.answer(3);
+      group.tick(1, 1ms);
+    }
+    CHECK(group.batches_for(2) == Sizes{36});  // the 32nd entry has waited for 5 ms
+  }
+
+  TEST_CASE("an entry after a calm commit waits no longer for the standby member") {
+    WithStandby group;
+    group.write();
+    group.answer(3);
+    group.write();
+    group.tick(1, kDelay);
+    CHECK(group.batches_for(2) == Sizes{2});
   }
 
   TEST_CASE("a standby member takes the place of an active one that stalls") {

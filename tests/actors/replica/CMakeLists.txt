@@ -1,4 +1,5 @@
 dfs_test_suite(replica
+  apply_test.cc
   decoded_rows_test.cc
   follower_reads_test.cc
   identity_test.cc

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/replica/preparation.h"
 #include "actors/replica/replica.h"
 #include "actors/table/mem_table.h"
 #include "tests/broker/fake_bus.h"
@@ -20,16 +21,19 @@ namespace dfs {
 using sim::SimDisk;
 
 // Keeps one row per command, in order, so that whatever is applied twice or out of order shows.
-class CommandList : public StateMachine {
+class CommandList : public PreparingMachine {
  public:
   bool knows(Type type) const override { return type != unknown; }
+  bool can_prepare(Type type) const override { return type == Type::MakeDir && knows(type); }
+  void forget_prepared() override { ++forgotten; }
   Outcome apply(const Command& command, Table& table, Batch& batch) override {
     if (command.type == Type::BecomeLeader) led_ms = command.time_ms;
     if (command.type == Type::BecomeLeader || command.type == Type::ChangeMembers) {
       return {ErrorReply::kType, encode(ErrorReply::of({Code::unsupported, "no row", {}, 0}))};
     }
     const auto count = table.get("count");
-    REQUIRE(count.ok());
+    if (!count) return {Type::Error, {}, count.error()};
+    computed.push_back(command.body);
     const uint64_t number = *count ? std::stoull(**count) : 0;
     std::string key = "entry/";
     append_u64(key, number);
@@ -49,6 +53,8 @@ class CommandList : public StateMachine {
 
   std::optional<Type> unknown;
   std::vector<std::string> seen;
+  std::vector<std::string> computed;
+  int forgotten = 0;
   int64_t led_ms = 0;  // time of the last leader's first entry
   int loads = 0;
   Result<void> load_outcome;

@@ -271,21 +271,6 @@ TEST_SUITE("replica") {
     CHECK(leader.status().room_bytes > 4ull << 30);
   }
 
-  TEST_CASE("a follower that gets a new entry applies a small one at once, a large one later") {
-    for (const size_t bytes : {2048, 2049}) {
-      ReplicaGroup members(3);
-      members.gather();
-      members.run(1s);
-      const std::vector<std::string>& applied = members.followers().front()->journal.seen;
-      members.ask(std::string(bytes, 'x'));
-      REQUIRE(applied.empty());
-      members.ask("next");
-      CHECK(applied.size() == (bytes == 2048 ? 1 : 0));
-      members.run(3ms);
-      CHECK_FALSE(applied.empty());
-    }
-  }
-
   TEST_CASE("a follower far behind is fed from the log on disk") {
     ReplicaGroup members(3);
     members.gather();

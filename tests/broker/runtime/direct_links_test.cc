@@ -93,6 +93,31 @@ TEST_SUITE("direct links") {
     CHECK(!is_signalled(*pair.server));
   }
 
+  TEST_CASE("a sender serves one envelope itself, and wakes the receiver for all else") {
+    DirectPair pair;
+    size_t served = 0;
+    bool sleeps_on = true;
+    pair.server->offer_turn([&] {
+      served += pair.server->take(10, false).size();
+      return sleeps_on;
+    });
+    const auto wakes = [&](uint64_t envelopes) {
+      pair.server->take(10, true);
+      REQUIRE(pair.server->prepare_to_sleep());
+      for (; envelopes > 0; --envelopes) REQUIRE(pair.client->send(kDirectEndpoint, ping(1)));
+      pair.client->wake_receivers();
+      return is_signalled(*pair.server);
+    };
+    CHECK_FALSE(wakes(1));
+    CHECK(wakes(2));
+    CHECK(served == 1);
+    sleeps_on = false;
+    CHECK(wakes(1));
+    pair.server->offer_turn(nullptr);
+    CHECK(wakes(1));
+    CHECK(served == 2);
+  }
+
   TEST_CASE("an actor that has ended, or has another context, is not reached") {
     DirectPair pair;
     CHECK(!DirectLinks(nullptr, kDirectQueue).reach(kDirectEndpoint));
@@ -123,6 +148,36 @@ TEST_SUITE("direct links") {
       (void)self.bus.send(server->endpoint(), ping(1, bytes));
     });
     CHECK(back->get().data() == bytes.data());
+  }
+
+  TEST_CASE("an actor that runs on its senders loses no envelope and no timer") {
+    constexpr uint64_t kRounds = 3000;
+    const auto context = make_context();
+    ActorSettings listening;
+    listening.listen = "tcp://127.0.0.1:*";
+    listening.listen_also = {kDirectEndpoint};
+    listening.runs_on_senders = true;
+    const auto server = puppet(*context, listening, [](Puppet& self) {
+      self.on_receive = [&self](Envelope request) {
+        const auto answer = [&self, request] { (void)self.bus.reply(reply_to(request, Pong())); };
+        request.header.request % 3 == 0 ? (void)self.bus.after(Duration::zero(), answer) : answer();
+      };
+    });
+    std::vector<std::shared_ptr<Promised<bool>>> ends;
+    const auto start_client = [&](const Link& link) {
+      const auto done = ends.emplace_back(std::make_shared<Promised<bool>>());
+      return puppet(*context, ActorSettings(), [done, link](Puppet& self) {
+        self.on_receive = [done, link, &self](Envelope answer) {
+          if (answer.header.request == kRounds) return done->set(true);
+          (void)self.bus.send(link, ping(answer.header.request + 1));
+        };
+        (void)self.bus.send(link, ping(1));
+      });
+    };
+    const auto first = start_client(kDirectEndpoint);
+    const auto second = start_client(kDirectEndpoint);
+    const auto by_socket = start_client(server->endpoint());
+    for (const auto& done : ends) CHECK(done->arrived());
   }
 
   // A lost signal would stop them for ten seconds each time, far beyond the patience of the test.
