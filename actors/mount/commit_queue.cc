@@ -33,6 +33,28 @@ constexpr Duration kSurelyRemembered = std::chrono::seconds(2);
 // After so long, writes whose programs are gone count as late, although the session lives.
 constexpr Duration kAbandonedAfter = std::chrono::seconds(10);
 
+// tar(1) sets times, owner and mode with three calls. One change costs the heads a third, and it
+// sets the owner before the mode too. False if `next` needs a change of its own.
+bool merge_attributes(ChangeInode& last, const ChangeInode& next) {
+  GivenAttributes& both = last.given;
+  const GivenAttributes& given = next.given;
+  const bool sets_owners = given.set_owner || given.set_group;
+  const bool sets_more =
+      next.set_accessed || given.set_modified || given.set_acl || given.set_default_acl;
+  if (sets_more || both.set_mode || both.set_acl || (sets_owners && last.sets_rights()))
+    return false;
+  if (!last.sets_rights()) {
+    last.seen = next.seen;
+    both.set_owner = given.set_owner;
+    both.uid = given.uid;
+    both.set_group = given.set_group;
+    both.gid = given.gid;
+  }
+  both.set_mode = given.set_mode;
+  last.mode = next.mode;
+  return true;
+}
+
 bool is_of_program(Edit edit) {
   return edit == Edit::write || edit == Edit::append;
 }
@@ -119,7 +141,9 @@ void CommitQueue::hold_back(ChangeInode change, const InodeInfo& after) {
   const Pointer last = changes_.back();
   last->has_time = last->has_time || change.given.set_modified;
   last->request.then_ms = after.changed_ms;
-  last->request.then.emplace_back(std::move(change)).as = {};
+  std::vector<ChangeInode>& then = last->request.then;
+  if (then.empty() || !merge_attributes(then.back(), change))
+    then.emplace_back(std::move(change)).as = {};
   const bool has_timer = std::exchange(last->attributes, after).has_value();
   note(*last);
   if (has_timer) return;

@@ -2,6 +2,7 @@
 import contextlib
 import errno
 import fcntl
+import itertools
 import json
 import os
 import stat
@@ -35,6 +36,30 @@ def a_mount_copies_a_small_file_with_two_log_entries(t):
     check_entries(t, cluster, "cp -a", 2.2, count, f"cp -a {tree} $NEW; {compare}")
     check_entries(t, cluster, "truncate", 1.2, 40,
                   "mkdir $NEW; cd $NEW; truncate -s 0 $(seq 40); sleep 0.02; : > 39; [ 39 -nt 40 ]")
+
+
+@test
+def attributes_of_a_new_file_end_as_on_a_local_disk_in_each_order(t):
+    cluster = small_cluster(t)
+    token = token_for_others(cluster)
+    mount = Mount(cluster, token)
+    calls = [(os.utime, (5, 6)), (os.chown, 7, -1), (os.chown, -1, 8), (os.chmod, 0o751),
+             (os.chmod, 0o4710)]
+    orders = list(itertools.permutations(calls, 3))
+    for folder in (mount / "new", t.path("local")):
+        os.mkdir(folder)
+        for number, order in enumerate(orders):
+            with opened(f"{folder}/{number}", os.O_WRONLY | os.O_CREAT) as file:
+                os.write(file, b"content")
+                for call, *arguments in order:
+                    call(file, *arguments)
+
+    def facts(path):
+        found = os.stat(path)
+        return found.st_mode, found.st_uid, found.st_gid, found.st_atime == 5, found.st_mtime == 6
+    other = Mount(cluster, token)
+    for number, order in enumerate(orders):
+        check_equal(facts(other / f"new/{number}"), facts(t.path(f"local/{number}")), str(order))
 
 
 @test

@@ -193,7 +193,10 @@ Result<void> apply_attributes(VersionedRows& rows, const SetAttributes& request,
   DFS_CHECK(set_time(rows, request, owner, inode));
   const auto new_xattrs = set_xattrs(rows, request, owner, found);
   if (!new_xattrs) return new_xattrs.error();
-  if (same(inode, found.inode) && !*new_xattrs) return {};
+  // same() encodes both rows, so the usual differences come first.
+  const bool differs = inode.mode != found.inode.mode ||
+                       inode.modified_ms != found.inode.modified_ms || !same(inode, found.inode);
+  if (!differs && !*new_xattrs) return {};
   rows.put(keys::inode(found.ino), inode);
   rows.note("attributes-set", what_changed(request, inode));
   return {};
