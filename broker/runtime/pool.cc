@@ -8,6 +8,15 @@
 namespace dfs {
 namespace {
 
+// Each worker holds one job at most, so the socket needs no limit. With one, libzmq would signal
+// the sender each time that there is room again.
+zmq::socket_t unlimited_socket(zmq::context_t& context, zmq::socket_type type) {
+  zmq::socket_t socket = make_socket(context, type, 1);
+  socket.set(zmq::sockopt::sndhwm, 0);
+  socket.set(zmq::sockopt::rcvhwm, 0);
+  return socket;
+}
+
 // A frame that holds a pointer; a null pointer tells a worker to end.
 void send_pointer(zmq::socket_t& socket, void* pointer) {
   zmq::message_t frame(&pointer, sizeof pointer);
@@ -41,9 +50,7 @@ Pool::Pool(zmq::context_t& context, size_t threads, size_t jobs_max)
       threads_(std::max<size_t>(threads, 1)),
       jobs_max_(jobs_max),
       results_endpoint_(unique_inproc("pool-results")),
-      results_(make_socket(context, zmq::socket_type::pull, 1)) {
-  // Each worker holds one job at most, so the results of all fit whatever the owner does.
-  results_.set(zmq::sockopt::rcvhwm, 0);
+      results_(unlimited_socket(context, zmq::socket_type::pull)) {
   results_.bind(results_endpoint_);
 }
 
@@ -56,9 +63,9 @@ void Pool::launch() {
     // One PUSH per worker: a single PUSH deals blindly in turn, and a short job would wait behind a
     // long one while other workers are idle.
     const std::string endpoint = unique_inproc("pool-jobs");
-    zmq::socket_t jobs = make_socket(context_, zmq::socket_type::push, 1);
-    zmq::socket_t in = make_socket(context_, zmq::socket_type::pull, 1);
-    zmq::socket_t out = make_socket(context_, zmq::socket_type::push, 1);
+    zmq::socket_t jobs = unlimited_socket(context_, zmq::socket_type::push);
+    zmq::socket_t in = unlimited_socket(context_, zmq::socket_type::pull);
+    zmq::socket_t out = unlimited_socket(context_, zmq::socket_type::push);
     jobs.bind(endpoint);
     in.connect(endpoint);
     out.connect(results_endpoint_);
