@@ -14,6 +14,7 @@ namespace dfs {
 namespace {
 
 constexpr size_t kRoomAfterBytes = 2048;
+constexpr size_t kUsualPairBytes = 24;
 
 // msgpack::packer writes to anything with write(); this one appends to a string.
 struct Appender {
@@ -84,6 +85,7 @@ void Writer::array(size_t size) {
   pack(out_, [=](auto& p) { p.pack_array(static_cast<uint32_t>(size)); });
 }
 void Writer::map(size_t size) {
+  if (out_.empty()) out_.reserve(size * kUsualPairBytes);
   pack(out_, [=](auto& p) { p.pack_map(static_cast<uint32_t>(size)); });
 }
 
