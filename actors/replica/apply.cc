@@ -16,8 +16,9 @@ constexpr size_t kTurnBytes = 1 << 20;
 constexpr Duration kTableCatchesUp = std::chrono::milliseconds(20);
 
 // A follower gathers so many committed entries. In a batch, they find the code and the rows in the
-// processor's caches. The leader waits for a follower that saves, so that one gathers more.
-constexpr LogIndex kFollowerBatch = 16;
+// processor's caches. A longer batch would still run when the next entry comes. The leader waits
+// for a follower that saves, so that one gathers more.
+constexpr LogIndex kFollowerBatch = 8;
 constexpr LogIndex kSavingFollowerBatch = 64;
 
 constexpr uint64_t kHashFactor = 0x9e3779b97f4a7c15;

@@ -58,6 +58,7 @@ void LogWriter::start_save() {
   auto save = seat_.core().take_save();
   if (!save) return;
   saving_ = true;
+  seat_.send_messages();  // first, because the followers have the longer way
   for (const auto& entry : save->entries) space_.count_written(entry->body.size());
   save_begun_ = tools_.bus.now();
   auto job = std::make_shared<SaveJob>();

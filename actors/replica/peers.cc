@@ -108,7 +108,10 @@ void Peers::send(raft::Message message, const ChangeMembers& members) {
 }
 
 void Peers::send(MemberId to, Envelope envelope, const ChangeMembers& members) {
-  const Link link = this->link(to, members);
+  // On the leader's own connection, an answer also carries the ACK of TCP.
+  const auto heard = heard_.find(to);
+  const bool answers = envelope.header.type == AppendEntriesReply::kType && heard != heard_.end();
+  const Link link = answers ? heard->second.link : this->link(to, members);
   if (link.empty()) return;
   envelope.header.to = address(to);
   (void)bus_.send(link, std::move(envelope));

@@ -62,16 +62,16 @@ TEST_SUITE("replica") {
     CHECK(preparation.apply(command, head.table, batch).body == "a is number 0");
   }
 
-  TEST_CASE("a follower applies 16 entries at once, and the rest at the next heartbeat") {
+  TEST_CASE("a follower applies 8 entries at once, and the rest at the next heartbeat") {
     CalmGroup group;
     const Names& applied = group.at(2).journal.seen;
-    for (int i = 0; i < 16; ++i) group.ask("gathered");
+    for (int i = 0; i < 8; ++i) group.ask("gathered");
     CHECK(applied.size() == 1);
     group.ask("it tells the commit of the others");
-    CHECK(applied.size() == 17);
+    CHECK(applied.size() == 9);
     group.ask("last");
     group.run(100ms);
-    CHECK(applied.size() == 19);
+    CHECK(applied.size() == 11);
   }
 
   TEST_CASE("a follower applies what it has gathered when it misses its leader") {
