@@ -100,6 +100,7 @@ bool LogApplier::gathers() const {
   const raft::Raft& core = seat_.core();
   const bool follows = core.role() == raft::Role::follower && core.leader() != 0;
   if (!entries_flow_ || !follows || world_.follower_reads.waiting() > 0) return false;
+  if (core.commit() == core.log().last()) return false;  // the leader waits for nothing here
   const bool saves = core.log().stable() < core.log().last();
   return core.commit() - world_.applied.index() < (saves ? kSavingFollowerBatch : kFollowerBatch);
 }

@@ -203,7 +203,10 @@ void Replica::State::pump() {
 
 void Replica::State::set_timer() {
   const raft::Time wake = seat.core().wake_at();
-  if (timer_ != 0 && timer_at_ <= wake) return;  // comes early, and then asks again
+  if (timer_ != 0 && timer_at_ <= wake) {
+    // It comes early, and then asks again. But each commit of a leader puts the standby batch off.
+    if (timer_at_ == wake || !seat.leads()) return;
+  }
   if (timer_ != 0) tools.bus.cancel(timer_);
   timer_at_ = std::max(wake, seat.now());
   timer_ = tools.jobs.after(timer_at_ - seat.now(), [this] {

@@ -16,7 +16,7 @@ namespace {
 // makes it commit the file system's journal too. So zeros are written ahead, this far at a time.
 constexpr uint64_t kZeroedAhead = 1 << 20;
 // The kernel caches a large write as one large folio, and then walks all of it for each record.
-constexpr size_t kZerosAtOnce = 32 << 10;
+constexpr size_t kZerosAtOnce = 64 << 10;
 
 constexpr uint64_t kSpareBytes = 4 << 20;
 
