@@ -86,19 +86,7 @@ if(DFS_CLIENT_ONLY)
 endif()
 pkg_check_modules(EDIT REQUIRED IMPORTED_TARGET libedit)
 find_package(doctest REQUIRED)
-find_package(RocksDB REQUIRED)
-
-# The allocator of the daemons: they allocate for every message, and free on another thread.
-# Sanitizers bring their own. dfsctl does without it, which saves a tenth of a short command.
-add_library(dfs_allocator INTERFACE)
-if(NOT DFS_SANITIZE)
-  find_library(JEMALLOC jemalloc)
-  if(JEMALLOC)
-    target_link_libraries(dfs_allocator INTERFACE ${JEMALLOC})
-  else()
-    message(STATUS "jemalloc is not installed: the programs use the C library's allocator")
-  endif()
-endif()
+include(deploy/cmake/hot_libraries.cmake)
 
 add_subdirectory(broker)
 add_subdirectory(actors)

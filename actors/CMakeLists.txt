@@ -25,7 +25,7 @@ dfs_library(dfs_disk
   table/rocks_reclaimer.cc
   table/rocks_scrubber.cc
   table/rocks_table.cc)
-target_link_libraries(dfs_disk PUBLIC dfs_posix PRIVATE RocksDB::rocksdb-shared)
+target_link_libraries(dfs_disk PUBLIC dfs_posix PRIVATE dfs_rocksdb)
 
 dfs_library(dfs_ticket_checker
   common/ticket_checker.cc)

@@ -101,5 +101,9 @@ set(version ${PROJECT_VERSION})
 set(maintainer \"${DFS_MAINTAINER}\")" COMPONENT ${component} EXCLUDE_FROM_ALL)
   install(SCRIPT install_changelog.cmake COMPONENT ${component} EXCLUDE_FROM_ALL)
 endforeach()
+foreach(package IN LISTS linked_packages)
+  install(FILES /usr/share/doc/${package}/copyright RENAME copyright.${package} OPTIONAL
+    DESTINATION share/doc/zdfs-server COMPONENT server EXCLUDE_FROM_ALL)
+endforeach()
 
 include(debian.cmake)

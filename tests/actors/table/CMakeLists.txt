@@ -3,4 +3,4 @@ dfs_test_suite(table
   table_checkpoint_test.cc
   table_stall_test.cc
   table_test.cc
-  LIBS dfs_disk dfs_sim_disk RocksDB::rocksdb-shared)
+  LIBS dfs_disk dfs_sim_disk dfs_rocksdb)
