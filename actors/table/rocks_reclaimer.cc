@@ -14,6 +14,9 @@ namespace {
 using std::chrono::seconds;
 
 constexpr auto kMoreRemovalsFollow = seconds(1);
+// While removals go on, it waits so many times, or until they take such a part of the room.
+constexpr int kWaitsForRemovalsMax = 10;
+constexpr uint64_t kWaitingShare = 64;
 constexpr auto kLookAnyway = seconds(60);
 constexpr auto kLongestRest = seconds(5);
 
@@ -73,9 +76,20 @@ void RocksReclaimer::tell_room(uint64_t bytes, bool tight) {
   if (tight) worker_.wake();
 }
 
+// A database replaces its pages without a pause, and each round writes the whole first level. False
+// if it is to stop.
+bool RocksReclaimer::await_more_removals() {
+  for (int waits = 0; waits < kWaitsForRemovalsMax; ++waits) {
+    const uint64_t before = unseen_;
+    if (!worker_.rest(kMoreRemovalsFollow)) return false;
+    if (tight_ || unseen_ < before + kTightWorth.bytes || unseen_ > room_ / kWaitingShare) break;
+  }
+  return true;
+}
+
 // It rests as long as it has worked, so that requests come first.
 void RocksReclaimer::work() {
-  while (worker_.rest(kMoreRemovalsFollow) && !damage_.first()) {
+  while (await_more_removals() && !damage_.first()) {
     unseen_ = 0;
     const auto began = std::chrono::steady_clock::now();
     const Result<bool> worked = round();

@@ -42,6 +42,7 @@ class RocksReclaimer {
   static constexpr size_t kKinds = 256;  // of rows, by the first byte of their keys
   using Kinds = std::bitset<kKinds>;
 
+  bool await_more_removals();
   void work();
   Result<bool> round();
   Kinds take_due_kinds(const std::vector<RocksPart>& parts);
