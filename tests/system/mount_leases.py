@@ -49,7 +49,7 @@ def attributes_of_a_new_file_end_as_on_a_local_disk_in_each_order(t):
     for folder in (mount / "new", t.path("local")):
         os.mkdir(folder)
         for number, order in enumerate(orders):
-            with opened(f"{folder}/{number}", os.O_WRONLY | os.O_CREAT) as file:
+            with opened(f"{folder}/{number}") as file:
                 os.write(file, b"content")
                 for call, *arguments in order:
                     call(file, *arguments)
@@ -92,7 +92,7 @@ def a_mount_keeps_its_writes_under_a_lock_until_another_mount_writes(t):
             os.pwrite(file, piece, offset)
         fcntl.lockf(file, fcntl.LOCK_UN)
 
-    with opened(own / "db", os.O_RDWR) as first, opened(other / "db", os.O_RDWR) as second:
+    with opened(own / "db") as first, opened(other / "db") as second:
         def needs_one_request():
             before = status_of(own)["requests"]
             commit(first, 100, 70_000)
