@@ -16,7 +16,7 @@ from context import Context  # noqa: E402
 from people import administrator  # noqa: E402
 from s3_client import S3, s3_cluster, s3_of  # noqa: E402
 from s3_load import by_turns, curl  # noqa: E402
-from s3_stores import BUCKET, LARGE, MinIO, MinIOCluster  # noqa: E402
+from s3_stores import BUCKET, LARGE, MinIO  # noqa: E402
 from support import MIB, Cluster, check_equal, wait_until  # noqa: E402
 
 POOLS = {"3 copies": "/copies", "4+2": "/coded"}
@@ -24,10 +24,6 @@ SETTINGS = '[head]\nrepair-after = "1h"\nbalance-within = 0\n'
 
 
 class SixDrives(MinIO):
-    drives = 6
-
-
-class SixProcesses(MinIOCluster):
     drives = 6
 
 
@@ -78,8 +74,7 @@ class Bench:
     def beside_minio(self) -> None:
         cluster = s3_cluster(self.context, storages=6, replicas=3, settings=SETTINGS)
         add_coded_pool(cluster, "/s3", bands=64)
-        doors = {"ZDFS": s3_of(administrator(cluster)), "MinIO": SixDrives(self.context).s3,
-                 "MinIOCluster": SixProcesses(self.context).s3}
+        doors = {"ZDFS": s3_of(administrator(cluster)), "MinIO": SixDrives(self.context).s3}
         doors["ZDFS"].put(BUCKET)
 
         def rate(s3: S3, method: str, *flags: str) -> float:

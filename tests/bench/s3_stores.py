@@ -108,25 +108,13 @@ class MinIO(Peer):
     drives = NODES
 
     def start(self) -> None:
-        self.serve_drives(self.port, [self.folder(f"disk-{node}") for node in range(self.drives)])
-
-    def serve_drives(self, port: int, drives: list[str]) -> None:
-        self.serve("server", "--quiet", f"--address={HOST}:{port}", *drives,
+        self.serve("server", "--quiet", f"--address={HOST}:{self.port}",
+                   *(self.folder(f"disk-{node}") for node in range(self.drives)),
                    MINIO_STORAGE_CLASS_STANDARD="EC:2",
                    MINIO_ROOT_USER=self.s3.access_key, MINIO_ROOT_PASSWORD=self.s3.secret,
                    MINIO_SITE_REGION=REGION, MINIO_UPDATE="off", MINIO_BROWSER="off",
                    MINIO_CALLHOME_ENABLE="off",
                    MINIO_CI_CD="on")  # the disks may be folders of the root file system
-
-
-class MinIOCluster(MinIO):
-    """One process for each disk. So bytes travel between processes, as in ZDFS."""
-
-    def start(self) -> None:
-        ports = [self.port, *(self.free_port() for _ in range(1, self.drives))]
-        drives = [f"http://{HOST}:{port}{self.folder(f'node-{port}')}" for port in ports]
-        for port in ports:
-            self.serve_drives(port, drives)
 
 
 class SeaweedFS(Peer):
@@ -209,7 +197,7 @@ class Garage(Peer):
 
 def start_peers(context: Context) -> dict[str, Store]:
     peers: dict[str, Store] = {}
-    for kind in (MinIO, MinIOCluster, SeaweedFS, Garage):
+    for kind in (MinIO, SeaweedFS, Garage):
         if shutil.which(kind.program):
             peers[kind.__name__] = kind(context)
         else:
