@@ -83,10 +83,12 @@ def measure_all(builds: list[Build], rounds: int, tree: str) -> None:
 
 
 def print_medians(builds: list[Build]) -> None:
-    print(f"{'medians':<32} {'old':>9} {'new':>9} {'old / new':>9}")
+    print(f"{'medians':<32} {'old':>9} {'new':>9} {'old / new':>9}  ranges")
     for label in builds[0].figures:
         old, new = (statistics.median(build.figures[label]) for build in builds)
-        print(f"{label:<32} {old:9.2f} {new:9.2f} {old / new:9.2f}")
+        ranges = "; ".join(f"{min(build.figures[label]):.0f} to {max(build.figures[label]):.0f}"
+                           for build in builds)
+        print(f"{label:<32} {old:9.2f} {new:9.2f} {old / new:9.2f}  {ranges}")
 
 
 def main() -> None:
