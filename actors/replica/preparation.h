@@ -8,9 +8,9 @@ namespace dfs {
 // A machine that can compute a command before its commit.
 class PreparingMachine : public StateMachine {
  public:
-  // True if nobody sees anything of apply() until applied() follows.
+  // True if the machine hides all effects of apply() until the replica calls applied().
   virtual bool can_prepare(Type type) const = 0;
-  // No applied() follows the last apply(), because that entry may never be committed.
+  // The machine drops these effects, because the replica will not use that result.
   virtual void forget_prepared() = 0;
 };
 
