@@ -156,6 +156,8 @@ class FileSystem {
     const uint32_t pid = who.pid;
     const FilePointer file = find_file(subjects.inode);
     if (file && file->commits.holds_attributes()) DFS_AWAIT(file->commits.flush());
+    if (subjects.names.empty() && checks_.tries_again(pid))
+      DFS_AWAIT(checks_.expire_spared(pid, subjects.inode));
     request.as.cached = checks_.way_of(pid, subjects);
     claims_.add_to(request);
     while (true) {

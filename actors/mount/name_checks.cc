@@ -107,6 +107,15 @@ void NameChecks::looked_up(uint32_t pid, const CachedName& name) {
   }
 }
 
+Task<void> NameChecks::expire_spared(uint32_t pid, Ino ino) {
+  const std::vector<CachedName> checked = way_of(pid, {ino});
+  const std::vector<CachedName> names = names_.aliases_of({0, "", ino});
+  for (const CachedName& name : names) {
+    if (std::ranges::count(checked, name) > 0 || !names_.must_expire(name)) continue;
+    DFS_AWAIT(common_.wait_at_most(kExpiryWait, expire(name)));
+  }
+}
+
 // The kernel moves its former name of the directory here. During rename(2) it cannot, and answers
 // ESTALE. Without the former name, its second try succeeds. Other calls keep that name, because a
 // drop also detaches the mounts below it.

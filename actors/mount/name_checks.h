@@ -39,6 +39,9 @@ class NameChecks {
   // The thread has looked this name up. In a second try, its path passes no other name of the
   // inode.
   void looked_up(uint32_t pid, const CachedName& name);
+  // Waits until the kernel has lost the names of the inode that the heads no longer check for this
+  // thread. Its next call could follow one. The present call must not hold a directory.
+  Task<void> expire_spared(uint32_t pid, Ino ino);
   // The thread has found a directory under this name. The kernel may have it under another one.
   Task<void> make_way_for(uint32_t pid, CachedName name);
   bool tries_again(uint32_t pid) const { return trying_again_.contains(pid); }
