@@ -81,5 +81,38 @@ TEST_CASE_FIXTURE(FakeCluster, "name checks: a successor refuses the first try, 
   CHECK(checked_by_successor(2) == 2);
 }
 
+Task<void> end_second_try(Ino ino, NameChecks& checks, bool& has_ended) {
+  DFS_AWAIT(checks.expire_spared(1, ino));
+  has_ended = true;
+}
+
+TEST_CASE_FIXTURE(FakeCluster, "name checks: a second try waits until an unchecked name is gone") {
+  ExpiringKernel kernel(bus);
+  MountCommon common(client, kernel, {});
+  KernelNames names(bus);
+  NameChecks checks(common, names);
+  names.add(kRootIno, "f", {2, FileType::file}, std::chrono::hours(1));
+  names.add(kRootIno, "next", {3, FileType::file}, std::chrono::hours(1));
+  bus.advance(std::chrono::seconds(1));
+
+  // Another machine has renamed "next" to "f".
+  int answer = -1;
+  common.background.spawn(refuse_way_to(2, checks, answer));
+  bus.advance();
+  REQUIRE(answer == ESTALE);
+  kernel.is_slow = true;
+  checks.looked_up(1, {kRootIno, "f", 3});
+  REQUIRE(checks.way_of(1, {3}).empty());
+
+  bool has_ended = false;
+  common.background.spawn(end_second_try(3, checks, has_ended));
+  bus.advance();
+  CHECK_FALSE(has_ended);
+  kernel.finishes.notify();
+  bus.advance();
+  CHECK(has_ended);
+  CHECK_FALSE(names.is_cached(3));
+}
+
 }  // namespace
 }  // namespace dfs::mount
