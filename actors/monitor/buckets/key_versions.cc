@@ -12,6 +12,9 @@ namespace dfs {
 
 namespace {
 
+// ZDFS begins an id with its sequence in 16 digits, and the first of them are zeros.
+constexpr const char* kStartOfOwnIds = "000000";
+
 struct KeyVersionRow {
   static constexpr bool kVersioned = false;
   std::string id;
@@ -172,7 +175,7 @@ Result<uint64_t> KeyVersions::place_of_marker(const std::string& id) const {
   if (sequence == UINT64_MAX) return sequence;
   DFS_VALUE(const auto version, find(id));
   if (version) return sequence;
-  DFS_VALUE(const auto alike, rows_.first_keys(id_key("000000"), 1));
+  DFS_VALUE(const auto alike, rows_.first_keys(id_key(kStartOfOwnIds), 1));
   return alike.empty() ? sequence : uint64_t{UINT64_MAX};
 }
 
