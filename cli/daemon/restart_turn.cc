@@ -69,8 +69,10 @@ Result<void> RestartTurn::begin(const std::string& wait) const {
   if (is_not_yet(status)) status = begin_within(wait);
   if (!status) return status.error();
   if (*status == kExitOk) {
-    std::ofstream(kOpenTurnFile) << node_ << '\n';
-    return {};
+    if (std::ofstream(kOpenTurnFile) << node_ << std::endl) return {};
+    DFS_CHECK(end());
+    return no_turn(Code::local_io,
+                   std::string("cannot write ") + kOpenTurnFile + "; make room in /run");
   }
   if (*status != kExitDenied) return no_turn(Code::conflict, "this machine may not stop");
   return no_turn(Code::denied,
