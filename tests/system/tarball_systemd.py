@@ -17,6 +17,7 @@ from tarball import tarball_in
 PAGE = "start/tarball.md"
 SETUP = ("/backup/unpacked/dfsd", "setup")
 LOG_IN = ("dfsctl", "login", "admin", "--password-file", "/backup/password")
+WITH_TOKEN = ("env", "DFS_TICKET=@/backup/token")
 INSTALLED, PACKAGED = "/usr/local/bin/dfsd", "/usr/bin/dfsd"
 
 
@@ -85,9 +86,16 @@ def start_loads(t, places, client, programs):
     return loads
 
 
+def kill_while_it_waits(machine):
+    machine.run("sh", "-c", '''"$@" >/tmp/said 2>&1 &
+                until grep -q "waiting up to" /tmp/said; do sleep 0.1; done
+                kill -9 $!''', "sh", *SETUP)
+
+
 def wait_while_another_is_away(machine, other):
     other.run("systemctl", "stop", "zdfs-server")
     check("may not stop" in machine.run(*SETUP, "--wait", "1s", wanted=1), "a short wait")
+    kill_while_it_waits(machine)
     upgrade = machine.begin(*SETUP)
     wait_until(lambda: "waiting up to 1h" in upgrade.out, "that setup waits")
     machine.run("test", "!", "-e", INSTALLED)
@@ -97,6 +105,12 @@ def wait_while_another_is_away(machine, other):
     other.run("systemctl", "start", "zdfs-server")
     wait_ready(other, "the other server")
     check("has changed during" in upgrade.finish(1, 300).err, "an edit during the wait")
+
+
+def refuse_without_room_in_run(machine):
+    machine.run("ln", "-s", "/dev/full", "/run/zdfs-setup.turn")
+    check("make room in /run" in machine.run(*SETUP, wanted=1), "a turn that it cannot note")
+    check_equal(program_of_server(machine), PACKAGED, "the program after the refusal")
 
 
 def upgrade_with_a_failed_start(machine):
@@ -114,14 +128,16 @@ def check_upgrade(t, programs):
     first, *others = machines = three_packaged_servers(t, places, client, programs)
     loads = _, s3 = start_loads(t, places, client, programs)
     check("dfsctl login admin" in first.run(*SETUP, wanted=5), "setup without a log-in")
-    for machine in machines:
-        machine.run(*LOG_IN)
+    first.run(*LOG_IN)
+    write_bytes(t.path("shared") + "/token", client.ctl("token", "create").out.encode())
     with s3.without("gateway-0"), s3.without("gateway-1"):
         wait_while_another_is_away(first, others[0])
+        refuse_without_room_in_run(first)
+        check_equal(client.status()["maintenance"]["nodes"], [], "turns of runs that gave up")
         upgrade_with_a_failed_start(first)
     go_on(loads, "the first upgrade")
     with s3.without("gateway-1"), s3.without("gateway-2"):
-        for upgrade in [machine.begin(*SETUP) for machine in others]:
+        for upgrade in [machine.begin(*WITH_TOKEN, *SETUP) for machine in others]:
             upgrade.finish(seconds=300)
     with s3.without("gateway-0"):
         follow(first, "leave-packages", "/backup/unpacked")
