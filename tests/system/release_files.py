@@ -16,6 +16,7 @@ from tarball import released_file
 
 DIST = f"{ROOT}/build/dist"
 PARTS = ("client", "dev", "kube", "server")
+USER_OF_IMAGES = 100  # it owns the volume, whichever way the image was made
 
 
 def version_of(t):
@@ -102,6 +103,7 @@ def the_image_runs_a_healthy_server_as_that_of_the_dockerfile_does(t):
                 [described["USER"], *(json.loads(described[key]) for key in ("ENTRYPOINT", "CMD"))],
                 "the settings")
     user = json.loads(read_bytes(f"{folder}/../config.json"))["process"]["user"]["uid"]
+    check_equal(user, USER_OF_IMAGES, "the user")
     enter_own_network(t)
     root = ForeignRoot(t, folder)
     root.environment |= dict(each.split("=") for each in config["Env"])
@@ -138,12 +140,14 @@ def check_packages(t, suite, number):
     root.start_server("dfsd", "server", "--data", "/home/data")
     root.run("dfsctl", "put", "/etc/debian_version", "/")
     check(root.run("dfsctl", "cat", "/debian_version").out.startswith(f"{number}."), "the file")
+    return root
 
 
 @test
 @release
 def a_fresh_debian_12_installs_its_released_packages(t):
-    check_packages(t, "bookworm", 12)
+    root = check_packages(t, "bookworm", 12)
+    check_equal(int(root.run("id", "-u", "zdfs").out), USER_OF_IMAGES, "the Dockerfile's user")
 
 
 @test
