@@ -145,7 +145,8 @@ dfs_part(dfs_client cold OPTIONS ${DFS_COLD} SOURCES
   sealing_change.cc
   maintenance.cc people_records.cc rebuild.cc snapshot_lists.cc survey.cc user_import.cc
   operations/administration.cc operations/events.cc operations/heads.cc operations/users.cc
-  machines/ recovery/ trees/)
+  machines/ recovery/ trees/
+  EXCEPT trees/pair_walk.cc trees/tree_walk.cc trees/local/listing.cc trees/local/sync_plan.cc)
 
 # Apart from the rest, so that programs with the client library need no libcsv.
 if(NOT DFS_CLIENT_ONLY)

@@ -13,14 +13,16 @@ set(DFS_COLD $<$<CONFIG:Release>:-Og> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninit
 # dfs_part(TARGET NAME OPTIONS option… SOURCES start…) compiles some sources of a target with
 # further options: those whose paths have one of the starts. CMake never joins sources that have
 # options of their own, so these move into an object library. Call it when the target is complete.
+# The sources after EXCEPT stay in the target.
 function(dfs_part target name)
-  cmake_parse_arguments(PART "" "" "OPTIONS;SOURCES" ${ARGN})
+  cmake_parse_arguments(PART "" "" "OPTIONS;SOURCES;EXCEPT" ${ARGN})
   set(part ${target}_${name})
   add_library(${part} OBJECT)
   get_target_property(rest ${target} SOURCES)
   foreach(start IN LISTS PART_SOURCES)
     set(moved ${rest})
     list(FILTER moved INCLUDE REGEX "^${start}")
+    list(REMOVE_ITEM moved ${PART_EXCEPT})
     if(NOT moved)
       message(FATAL_ERROR "${target} has no source whose path starts with ${start}")
     endif()
