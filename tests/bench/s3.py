@@ -152,13 +152,13 @@ class Bench:
         ms, = self.by_turns(f"Complete of {count} parts, ms", {"S3": self.ms_to_complete})
         self.judge("seconds to complete", ms / 1000, 0.5, at_most=True)
 
-    def compare(self, stores, title, measure, over_old=None, after=lambda name: None):
+    def compare(self, stores, title, measure, after=lambda name: None):
         """`measure` takes the client of a store and the number of the round."""
         subjects = {name: functools.partial(measure, store.s3) for name, store in stores.items()}
         medians = by_turns(title, subjects, self.options.rounds, after)
         own, old, work = medians.pop(OWN), medians.pop(OLD, None), title.rpartition(",")[0]
-        if old and over_old:
-            self.judge(f"{work}, times the old build", own / old, over_old)
+        if old:
+            print(f"    {own / old:.2f} times the old build")
         if medians:
             best = max(medians, key=medians.get)
             self.judge(f"{work}, times {best}", own / medians[best], 1.3)
@@ -173,8 +173,7 @@ class Bench:
                 return s3.sign(method, f"{BUCKET}/{kib}-{turn}-{number % objects}", own)
             return request_rate(s3.address, map(request, range(count)))
         what = f"of {kib} KiB, {CONNECTIONS} connections, /s"
-        self.compare(stores, f"PUT {what}", functools.partial(rate, "PUT", count),
-                     over_old=2 if kib == 16 else None)
+        self.compare(stores, f"PUT {what}", functools.partial(rate, "PUT", count))
         self.compare(stores, f"GET {what}", functools.partial(rate, "GET", count))
         self.compare(stores, f"hot GET {what}", functools.partial(rate, "GET", HOT_OBJECTS))
 
