@@ -6,7 +6,8 @@
 #   packages.sh --first    what the first layer of deploy/test.sh needs besides
 #   packages.sh --tidy     clang-tidy besides
 #   packages.sh --browser  the browser for the tests of the console besides
-#   packages.sh --tests    what all layers of deploy/test.sh need besides, but for the browser
+#   packages.sh --tests    what the deep layer of deploy/test.sh needs besides, but for the browser
+#   packages.sh --release  what only the last layer needs besides
 #   packages.sh --list     prints the names and installs nothing
 set -euo pipefail
 
@@ -42,6 +43,7 @@ deeper=(
   socat nginx caddy user-mode-linux nftables qemu-system-x86 xz-utils
   pebble certbot lego libnss3-tools qemu-user skopeo umoci
 )
+last=(dbench stress-ng firefox-esr)
 
 wanted=("${build[@]}")
 list=no
@@ -52,10 +54,11 @@ for argument in "$@"; do
     --tidy) wanted+=("${tidy[@]}") ;;
     --browser) wanted+=("${browser[@]}") ;;
     --tests) wanted+=("${kube[@]}" "${first[@]}" "${tidy[@]}" "${deeper[@]}") ;;
+    --release) wanted+=("${last[@]}") ;;
     --list) list=yes ;;
     *)
       echo "packages.sh: unknown argument $argument;" \
-        "there are --kube, --first, --tidy, --browser, --tests and --list" >&2
+        "there are --kube, --first, --tidy, --browser, --tests, --release and --list" >&2
       exit 2
       ;;
   esac

@@ -12,6 +12,9 @@ class Backlog:
     def verdict(self, piece: Piece) -> str | None:
         return self._record.verdict(piece.name, self._sources.digest(piece))
 
+    def digest_of(self, patterns: tuple[str, ...]) -> str:
+        return self._sources.digest_of(patterns)
+
     def seconds_of(self, piece: Piece) -> float | None:
         """The processor time of its first run, so that a second run changes no plan."""
         runs = self._record.runs(piece.name, self._sources.digest(piece))

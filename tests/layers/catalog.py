@@ -4,9 +4,10 @@ import itertools
 import platform
 import statistics
 from pathlib import Path
-from typing import Callable, Iterable, Iterator
+from typing import Iterable, Iterator
 
 import submission
+from backlog import Backlog
 from piece import ALONE, BACKGROUND, FUZZERS, LARGE, SYSTEM, UNITS, WAITING, Lane, Piece
 from system_tests import Batch, batches, sources_of
 
@@ -84,15 +85,16 @@ def seeds(step: str, preset: str, kind: str, first: int, last: int) -> Piece:
                   f"{first}..{last}", *once), BACKGROUND, SIMULATED_CODE, BUILDS[preset])
 
 
-def new_seeds(kind: str, seconds_of: Callable[[Piece], float | None]) -> Iterator[Piece]:
+def new_seeds(kind: str, backlog: Backlog) -> Iterator[Piece]:
     """As many as fit into the kind's share of the hours. The pieces that have run tell how long
     the others take."""
     left = SEED_HOURS * 3600 / len(KINDS)
     known: list[float] = []
-    for first in itertools.count((int(submission.commit()[:7], 16) + 1) * 10**6, SEEDS_IN_A_PIECE):
+    code = int(backlog.digest_of(SIMULATED_CODE)[:7], 16)
+    for first in itertools.count((code + 1) * 10**6, SEEDS_IN_A_PIECE):
         piece = seeds("new-seeds", "release", kind, first, first + SEEDS_IN_A_PIECE - 1)
         yield piece
-        if (seconds := seconds_of(piece)) is not None:
+        if (seconds := backlog.seconds_of(piece)) is not None:
             known.append(max(seconds, 1))
         elif not known:
             return
@@ -169,7 +171,7 @@ def deep_layer(*, sanitizers: bool) -> Iterator[Piece]:
                          lane=BACKGROUND, env=("ASAN_OPTIONS=",))
 
 
-def release_layer(seconds_of: Callable[[Piece], float | None]) -> Iterator[Piece]:
+def release_layer(backlog: Backlog) -> Iterator[Piece]:
     yield from units("full-asan-unit", "asan", 192, env=(SOAK,))
     yield from units("full-unit", "release", 48, env=(SOAK,))
     every = of_layers("first", "deep", "release")
@@ -177,7 +179,7 @@ def release_layer(seconds_of: Callable[[Piece], float | None]) -> Iterator[Piece
     yield old_kernel("full-old-kernel", "--full")
     yield dataclasses.replace(TIDY, step="full-clang-tidy", command=("env", SOAK, *TIDY.command))
     for kind in KINDS:
-        yield from new_seeds(kind, seconds_of)
+        yield from new_seeds(kind, backlog)
         yield from (seeds("full-asan-seeds", "asan", kind, first, first + 1)
                     for first in range(1, 100 if kind == "group" else 20, 2))
     yield from (seeds("growth-seeds", "release", "growth", seed, seed) for seed in range(1, 9))

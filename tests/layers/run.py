@@ -27,6 +27,7 @@ from scheduler import Scheduler
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
 LOGS = ROOT / "build/test-logs"
+RELEASE_TOOLS = CACHE / "zdfs-release-tools"
 
 
 def minutes(text: str) -> float:
@@ -79,9 +80,18 @@ def set_environment() -> None:
                       TSAN_OPTIONS=f"suppressions={ROOT}/tests/tsan.supp")
 
 
+def offer_release_tools() -> None:
+    """The caller's own programs win."""
+    os.environ["PATH"] += f":{RELEASE_TOOLS}/bin"
+    for name, path in (("DFS_PYTHON", "bin/python"), ("DFS_TERRAFORM_PLUGINS", "plugins")):
+        if (tool := RELEASE_TOOLS / "packages" / path).exists():
+            os.environ.setdefault(name, str(tool))
+
+
 def install(options: argparse.Namespace) -> None:
     begun = time.monotonic()
-    flags = ["--tests" if options.long else "--first", *(["--tidy"] if options.tidy else [])]
+    flags = ["--tests" if options.long else "--first", *(["--tidy"] if options.tidy else []),
+             *(["--release"] if options.release else [])]
     if subprocess.call(["deploy/packages.sh", *flags]) != 0:
         raise SystemExit("test.sh: packages are missing")
     # A test says that it is skipped if it lacks one of these tools.
@@ -89,6 +99,8 @@ def install(options: argparse.Namespace) -> None:
     if options.long:
         installers = [["tests/console/run.sh", "--install"], ["tests/system/kube_tools.sh"],
                       ["tests/system/minio_tools.sh"]]
+    if options.release:
+        installers.append(["tests/system/release_tools.sh", str(RELEASE_TOOLS)])
     LOGS.mkdir(parents=True, exist_ok=True)
     with open(LOGS / "tools.log", "wb") as log:
         for command in installers:
@@ -137,7 +149,7 @@ class Call:
         if self._options.deep:
             pieces += catalog.deep_layer(sanitizers=not self._options.quick)
         if self._options.release:
-            pieces += catalog.release_layer(self._backlog.seconds_of)
+            pieces += catalog.release_layer(self._backlog)
         return self._wanted(pieces)
 
     def _due(self) -> list[Piece]:
@@ -172,6 +184,8 @@ def main() -> int:
         signal.signal(number, lambda number, _: sys.exit(128 + number))
     if options.minutes > 0 and not options.list:
         install(options)
+    if options.release:
+        offer_release_tools()
     call = Call(options, deadline)
     if not options.list:
         return call.run()

@@ -17,7 +17,7 @@ def all_files() -> list[str]:
     found = []
     for folder, folders, files in os.walk("."):
         folders[:] = set(folders) - NO_SOURCES
-        found += [f"{folder}/{name}"[2:] for name in files]
+        found += [f"{folder}/{name}"[2:] for name in set(files) - NO_SOURCES]
     return found
 
 
@@ -44,10 +44,13 @@ class Sources:
                 continue  # an editor has removed it meanwhile
 
     def digest(self, piece: Piece) -> str:
-        if piece.sources not in self._digests:
-            self._digests[piece.sources] = text_digest(
-                *(f"{path} {self._files[path]}" for path in sorted(self.files(piece.sources))))
-        return text_digest(self._digests[piece.sources], *piece.command)
+        return text_digest(self.digest_of(piece.sources), *piece.command)
+
+    def digest_of(self, patterns: tuple[str, ...]) -> str:
+        if patterns not in self._digests:
+            self._digests[patterns] = text_digest(
+                *(f"{path} {self._files[path]}" for path in sorted(self.files(patterns))))
+        return self._digests[patterns]
 
     def stamps(self, piece: Piece) -> dict[str, int]:
         """Unlike the digest, they also show an edit that was undone."""

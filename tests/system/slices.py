@@ -122,7 +122,7 @@ def a_slice_ends_when_its_time_is_up(t):
 
 
 @test
-def the_seeds_of_a_release_fill_their_hours_and_are_new_for_each_commit(t):
+def the_seeds_of_a_release_fill_their_hours_and_are_new_after_a_change_of_the_code(t):
     tree = Tree(t)
     seeds = ("--release", "--only", "new-seeds/vault")
     tree.commit("2020-01-01T10:00:00Z")
@@ -132,6 +132,23 @@ def the_seeds_of_a_release_fill_their_hours_and_are_new_for_each_commit(t):
         change_entries(tree, processor_seconds=seconds)
         check_equal(len(set(tree.last_lines(*seeds, "--list")) - {first}), further,
                     f"the further pieces if one takes {seconds} s")
+    tree.write({"README.md": ""})
     tree.commit("2020-01-01T11:00:00Z")
+    check_equal(tree.last_lines(*seeds, "--list"), [], "the pieces after a commit of a page")
+    tree.write({"actors/vault/a.cc": ""})
     [other] = tree.last_lines(*seeds, "--list")
-    check(other != first, f"both commits have {first}")
+    check(other != first, f"both versions of the code have {first}")
+
+
+@test
+def the_last_layer_installs_its_tools_and_its_tests_find_them(t):
+    tree = Tree(t)
+    tree.environment |= {"DFS_TERRAFORM_PLUGINS": "own"}
+    tree.environment.pop("DFS_PYTHON", None)
+    tree.write({"tests/system/release_tools.sh": 'mkdir -p "$1"; cd "$1"\n'
+                "mkdir -p bin packages/bin packages/plugins\n"
+                "ln -s /bin/env bin/a-tool; ln -s /bin/echo packages/bin/python",
+                "build/vault": 'a-tool "$DFS_PYTHON" "$DFS_TERRAFORM_PLUGINS" > build/found'})
+    tree.last_lines("--release", "--only", "full-system/vault")
+    check_equal(tree.take("installed"), ["--tests --release"], "the packages")
+    check_equal(tree.take("found"), ["own"], "what the test found")

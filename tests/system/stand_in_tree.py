@@ -27,6 +27,7 @@ STAND_INS = {
     "bin/ninja": "",
     "tests/system/kube_tools.sh": "",
     "tests/system/minio_tools.sh": "",
+    "tests/system/release_tools.sh": "",
     "tests/system/run.py": SYSTEM,
     "tests/console/run.sh": "echo 2 passed, 0 failed",
     "tests/differential/old_kernel.sh": "echo 1 passed, 0 failed",
