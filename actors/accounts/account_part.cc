@@ -30,7 +30,8 @@ bool AccountPart::is_used_by_pods() const {
 
 void AccountPart::command_failed(const char* name, const Error& error) const {
   if (stopping_) return;
-  bus_.log(Level::error, "the lock actor's command was not logged",
+  bus_.log(error.code == Code::busy ? Level::warn : Level::error,
+           "the lock actor's command was not logged",
            {{"command", name}, {"error", error.describe()}});
 }
 

@@ -24,6 +24,8 @@ LEVELS = {"5b61899": 3, "f11e9cd": 10, "908af0d": 11}  # the feature level of ea
 SIZES = (0, 100, 5000, 70_000, MIB + 3)  # in the heads, and on storage nodes
 NAMES = 12  # that one load writes again and again
 ROUNDS = 2  # of each load after each step
+# Up to 0.4.0, a leader calls it an error if one of its own commands meets a planned handover.
+FALSE_ALARM = 'error="busy: leadership is being handed over'
 
 
 def old_programs(commit):
@@ -177,6 +179,11 @@ def levels(cluster):
     return [head["level"] for head in cluster.ctl("--json", "head", "list").report["heads"]]
 
 
+def errors_of(cluster, name):
+    log = read_bytes(f"{cluster.directory}/log/{name}.log").decode(errors="replace")
+    return re.findall(r"^\S+ error .*", log, re.M)
+
+
 def upgrade(t, commit, leader_first):
     need_fuse()
     new, t.bin = t.bin, old_programs(commit)
@@ -188,9 +195,11 @@ def upgrade(t, commit, leader_first):
         load.start()
     go_on(loads, "the start")
     t.bin = new  # the packages are installed, so dfsctl is the new one
+    false_alarms = {}  # of the old programs
 
     def restart(name):
         cluster.stop(name)
+        false_alarms[name] = [line for line in errors_of(cluster, name) if FALSE_ALARM in line]
         go_on(loads, f"the stop of {name}")
         cluster.script("start", name, "--bin", new)
         check(os.path.samefile(f"/proc/{cluster.pid(name)}/exe", f"{new}/dfsd"), f"{name} is old")
@@ -238,8 +247,7 @@ def upgrade(t, commit, leader_first):
     wait_until(lambda: cluster.status()["archive"]["nodes"], "a node that keeps the archive", 120)
     wait_until(lambda: cluster.status()["health"] == "ok", "a healthy cluster", 120)
     for name in cluster.names:
-        log = read_bytes(f"{cluster.directory}/log/{name}.log").decode(errors="replace")
-        check_equal(re.findall(r"^\S+ error .*", log, re.M), [], f"errors in the log of {name}")
+        check_equal(errors_of(cluster, name), false_alarms[name], f"errors in the log of {name}")
     check_equal(cluster.ended(), [], "processes that have ended")
     t.note(f"{sum(load.rounds for load in loads)} rounds")
 

@@ -16,11 +16,11 @@ namespace dfs {
 struct Leadership {
   // Whether a job may begin new work.
   bool works() const { return !stopping && service.serving(); }
-  // A command of the leader's own was refused or lost.
+  // A command of the leader's own was refused or lost. A sound log is busy during a handover.
   void command_failed(const char* name, const Error& error) const {
     if (stopping) return;
-    bus.log(Level::error, "the monitor's log took no command",
-            {{"command", name}, {"error", error.describe()}});
+    bus.log(error.code == Code::busy ? Level::warn : Level::error,
+            "the monitor's log took no command", {{"command", name}, {"error", error.describe()}});
   }
 
   Bus& bus;

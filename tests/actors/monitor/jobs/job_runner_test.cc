@@ -72,6 +72,14 @@ struct RunnerBench {
 }  // namespace
 
 TEST_SUITE("monitor") {
+  TEST_CASE("jobs: a command that meets a handover gives a warning, and a failed disk an error") {
+    RunnerBench bench;
+    bench.head.command_failed("DeclareDead", {Code::busy, "leadership is being handed over"});
+    CHECK(bench.bus.logged.back().level == Level::warn);
+    bench.head.command_failed("DeclareDead", {Code::io_error, "the disk has failed"});
+    CHECK(bench.bus.logged.back().level == Level::error);
+  }
+
   TEST_CASE("jobs: a pass takes its steps, is counted, and then rests until it is woken") {
     RunnerBench bench;
     bench.job.work[0] = 3;
