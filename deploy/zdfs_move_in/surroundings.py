@@ -23,6 +23,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
                            help=f"from `mc admin {command} export`, in place of the admin API")
     group.add_argument("--old-is-root", action="store_true",
                        help="the old profile has the key of root; needed without the admin API")
+    group.add_argument("--take-over", metavar="BUCKET", action="append", default=[],
+                       help="this bucket of ZDFS is an earlier copy, and the move may change it")
 
 
 class Surroundings:
@@ -34,6 +36,9 @@ class Surroundings:
         has_exports = options.iam_export or options.bucket_export or options.config_export
         if options.buckets and has_exports:
             raise Difference("exports are for the move of a whole MinIO; name no bucket")
+        if options.buckets and options.take_over:
+            raise Difference("--take-over is for the move of a whole MinIO. Name no bucket, or "
+                             "give --take-over before each bucket.")
         if not options.buckets and (has_exports or is_minio(old)):
             source, console = Source(old, options), Console(new, options.password_file)
             try:

@@ -41,12 +41,16 @@ class WholeMinio:
                              {0, *administrators})
         owners = {each["name"]: each["uid"] for each in console.rows("buckets", "buckets")}
         moved_users = set(self.ledger.users.values())
-        trusted = {None, *administrators, *moved_users}
+        trusted = {name for name in owners if owners[name] in {*administrators, *moved_users}}
         names = self.old.bucket_names()
-        self.removed = [name for name in self.ledger.buckets
-                        if name not in names and owners.get(name) in administrators]
+        if unknown := sorted(set(options.take_over) - set(names)):
+            raise Difference(f"--take-over names {unknown[0]}, but MinIO has no such bucket")
+        self.copies = [name for name in (*self.ledger.buckets, *options.take_over)
+                       if name in trusted]
+        self.removed = [name for name in self.copies
+                        if name not in names and owners[name] in administrators]
         self.buckets = [name for name in names
-                        if self._can_come(name, owners.get(name) not in trusted)]
+                        if self._can_come(name, name in owners and name not in self.copies)]
         others = [name for name in sorted(owners.keys() - self.buckets)
                   if owners[name] not in moved_users]
         self.settings = console.settings()
@@ -55,8 +59,9 @@ class WholeMinio:
 
     def _can_come(self, name: str, is_taken: bool) -> bool:
         if is_taken:
-            self.report.lose(name, "it stays behind, because a user of ZDFS has such a bucket",
-                             "Rename that one. If it is an earlier copy, give it to admin.")
+            self.report.lose(name, "it stays behind, because ZDFS has another bucket of this name",
+                             "Rename that one. If it is an earlier copy, give it to admin, and add "
+                             f"--take-over {name}.")
         elif name not in self.source.buckets:
             self.report.lose(name, "it stays behind, because the export of the buckets lacks it",
                              "Export them again.")
@@ -71,7 +76,7 @@ class WholeMinio:
                              "Remove it in ZDFS, or rename it.")
             if self.report.changes:
                 self.new.request("DELETE", f"/{name}", {"policy": ""})
-        self.ledger.buckets[:] = self.buckets + self.removed
+        self.ledger.buckets[:] = sorted({*self.buckets, *self.copies})
         if self.report.changes:
             self.ledger.save()
 

@@ -93,3 +93,30 @@ def no_condition_allows_a_copy_that_minio_refuses(t):
         for user, (source, status, *_) in cases.items():
             store.s3(user).check_content("/box/red", b"latest")
             store.s3(user).put("/box/copy", headers={"x-amz-copy-source": source}, wanted=status)
+
+
+@test
+def a_bucket_that_the_move_has_not_made_keeps_its_objects(t):
+    site = MinioSite(t)
+    site.add_user("ada", "readwrite")
+    for path in ("/backups", "/backups/theirs", "/box", "/box/a"):
+        site.s3().put(path)
+    move = Move(t, site)
+    for path in ("/backups", "/backups/ours"):
+        move.new.another().put(path)
+
+    def keys(bucket):
+        return list(move.new.another().keys(bucket))
+    for flags in (["--dry-run"], [], ["--overwrite"]):
+        told = move.run(*flags, status=1)
+        check("backups: it stays behind" in told and "--take-over backups" in told, told)
+    check_equal((keys("/backups"), keys("/box")), (["ours"], ["a"]), "the keys")
+    move.s3("ada").get("/backups/ours", wanted="403 AccessDenied")
+
+    check("no such bucket" in move.run("--take-over", "backup", status=1), "a wrong name")
+    move.run("--take-over", "backups", "--dry-run")
+    check("stays behind" in move.run(status=1), "the dry run has taken the bucket over")
+    move.run("--take-over", "backups", status=None)
+    check_equal(keys("/backups"), ["ours", "theirs"], "the keys without --overwrite")
+    move.run("--overwrite")
+    check_equal(keys("/backups"), ["theirs"], "the keys after the last pass")
