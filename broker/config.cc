@@ -447,11 +447,15 @@ void Settings::take_several_words() {
   state_->settings.back()->option->expected(1, -1)->allow_extra_args();
 }
 
+void Settings::secret() {
+  state_->settings.back()->secret = true;
+}
+
 void Settings::storable(Stored as) {
   State::Setting& setting = *state_->settings.back();
   setting.marked = true;
   setting.stored = as;
-  if (as == Stored::address && !setting.list) setting.secret = true;
+  if (as == Stored::address) secret();
 }
 
 void Settings::storable_by_name(Stored as) {
@@ -532,7 +536,9 @@ std::string Settings::print() const {
   if (state_->print_page) return state_->page();
   std::string out;
   for (const auto& setting : state_->settings) {
-    const std::string value = setting->secret ? "\"***\"" : setting->show();
+    std::string value = setting->show();
+    const bool harmless = value == "\"\"" || value == "[]" || value.starts_with("\"@");
+    if (setting->secret && !harmless) value = "\"***\"";
     out += setting->name + " = " + value + "  # " + setting->source + "\n";
   }
   return out;

@@ -106,6 +106,8 @@ class Settings {
   void default_in_words(const std::string& words);
   // The flag of the list that was added last also takes several words: --data /a /b.
   void take_several_words();
+  // The setting that was added last may hold a secret, although its name does not say so.
+  void secret();
   // The cluster can store the setting that was added last.
   void storable(Stored as = Stored::value);
   // The same for a list of NAME=VALUE, or NAME=@FILE, in which each name changes by itself.
@@ -131,7 +133,7 @@ class Settings {
   bool print_requested() const;
   // The effective configuration as a file that would give the same, each line with its source:
   //   block-size = "16M"  # environment DFS_BLOCK_SIZE
-  // Secrets are masked.
+  // Secrets are masked. An empty value or @FILE is no secret.
   std::string print() const;
   // The settings that were given in any way, as a file. Secrets are in it.
   std::string given() const;

@@ -414,6 +414,7 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
   settings.take_several_words();
   settings.add("join", server.join,
                "INVITATION or @FILE; without it, the first start founds a new cluster");
+  settings.secret();
   settings.add_choice("found", server.found, {"auto", "yes", "no"},
                       "whether empty directories found a cluster; auto: unless the machines of "
                       "another cluster call this address");
@@ -441,6 +442,7 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
   settings.add("vault-endpoint", vault.endpoint, "another URL of the S3 server than the kit has");
   settings.add("vault-region", vault.region, "another region of the bucket than the kit has");
   settings.add("vault-proxy", vault.proxy, "another proxy than the kit has, or none");
+  settings.secret();
   settings.add("vault-ca-file", vault.ca_file,
                "another authority of the endpoint than the kit has");
   settings.add("once", server.once, "the folder in which dfsd setup leaves flags for one start");

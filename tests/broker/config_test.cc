@@ -246,6 +246,23 @@ TEST_CASE("the printed configuration gives the same again, without secrets") {
   CHECK(again.block_size == 3 << 20);
 }
 
+TEST_CASE("the printed configuration hides invitations and webhooks, but not the names of files") {
+  Program program;
+  std::string join;
+  std::vector<std::string> hooks;
+  program.settings.add("join", join, "Invitation");
+  program.settings.secret();
+  program.settings.add("hook", hooks, "Webhooks");
+  program.settings.storable_by_name(Stored::address);
+  CHECK(contains(program.settings.print(), "join = \"\"  # default\nhook = []  # default"));
+
+  REQUIRE(program.run(
+      {"--join", "hunter2", "--hook", "a=https://hooks/hunter2", "--admin-token", "@/etc/token"}));
+  const std::string text = program.settings.print();
+  CHECK_FALSE(contains(text, "hunter2"));
+  CHECK(contains(text, "admin-token = \"@/etc/token\""));
+}
+
 TEST_CASE("the nearest name is near") {
   const std::vector<std::string> known{"broker", "block-size", "jobs"};
   CHECK(nearest("brokr", known) == "broker");

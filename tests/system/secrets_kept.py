@@ -131,6 +131,13 @@ def use_of_daemons(fort, secrets):
         environment).finish()
     Run([dfsd, "head", "--keys", os.path.join(fort.folder, "keys"), "--data", "/nowhere",
          "--print-config"], fort.outputs).finish()
+    word = "a-word-to-hide"
+    shown = Run([dfsd, "server", "--data", "/nowhere", "--print-config"], fort.outputs,
+                dict(os.environ, DFS_JOIN=word, DFS_VAULT_PROXY=f"http://ada:{word}@127.0.0.1:1",
+                     DFS_S3_WEBHOOK=f"a=http://127.0.0.1:1/{word}")).finish().out
+    for name in ("join", "vault-proxy", "s3-webhook"):
+        check(f'\n{name} = "***"' in shown, f"--print-config does not hide {name}")
+    check(word not in shown, "--print-config shows a secret")
     wire = fort.wire()
     header = wire.header(LOG_IN, to="lock")
     for body in ({"user": 7, "password": PASSWORDS["wrong"]},
