@@ -18,7 +18,7 @@ SET_SNAPSHOT_SCHEDULE, CREATE_SNAPSHOT, DELETE_SNAPSHOT, LIST_SNAPSHOTS = 228, 2
 
 class Client(SharedClient):
     """A connection to a cluster; any of its `brokers` will do. `cluster_key` is the line in
-    cluster.pub, or several; without one nothing is encrypted. `ticket` says who asks, unless
+    cluster.pub, or several; without one the connection is plain. `ticket` says who asks, unless
     login() does. Requests are repeated for up to `timeout` seconds. Each transfer keeps `jobs`
     blocks or parts under way. With `find_heads` it also uses the heads that `brokers` lacks, and
     remembers them below `state_directory`.

@@ -160,7 +160,7 @@ void declare_tls_commands(Command dfsctl) {
   Command on = tls.add("on", "let all gateways speak HTTPS, with certificates of the cluster",
                        {"dfsctl tls on", "dfsctl tls on --name files.example.org"});
   TlsChoice& own = on.runs(turn_tls_on);
-  on.option("--name", own.names, "a further name or address; these replace the former ones")
+  on.option("--name", own.names, "a further name or address; replaces each earlier --name")
       .repeatable();
   on.option("--lasts", own.lasts, "the life of each certificate; at first 30d");
   add_plain("off", "go back to plain HTTP", "the gateways speak plain HTTP");

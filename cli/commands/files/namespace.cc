@@ -282,7 +282,7 @@ int touch(Context& context, const TouchOptions& options) {
       context.print(line.str());
     } else if (!*made && !options.sets_time() && !options.keep) {
       context.say("dfsctl touch: " + printable(*path) +
-                  " is there and stays as it is; -m sets its time of change");
+                  " is there and stays as it is; -m sets its modification time");
     }
   }
   return context.status();
@@ -324,13 +324,13 @@ void declare_namespace_commands(Command dfsctl) {
   touch_app.alias("create");
   TouchOptions& touching = touch_app.runs(touch);
   touch_app.option("PATH", touching.paths, "the files").required();
-  Option date = touch_app.option("-d,--date", touching.time, "set this time of change");
+  Option date = touch_app.option("-d,--date", touching.time, "set this modification time");
   date.type_name("TIME");
   touch_app.option("-r,--reference", touching.reference, "a remote file that has the time")
       .type_name("PATH")
       .excludes(date);
   touch_app.flag("-c,--no-create", touching.keep, "set times alone, and make nothing");
-  touch_app.flag("-m,-a", touching.now, "set the time of change to now");
+  touch_app.flag("-m,-a", touching.now, "set the modification time to now");
   touch_app.notes("What is there stays as it is, unless a time is to be set.");
 }
 const Registration kNamespaceCommands(Section::names, {"mkdir", "rmdir", "mv", "touch", "create"},
