@@ -5,7 +5,7 @@ import re
 
 from marks import about_failures, separate_daemons, shares_cluster, shows
 from support import (MIB, alone, check, check_equal, make_bytes, md5_of, read_bytes, test,
-                     write_bytes)
+                     wait_until, write_bytes)
 
 MEMORY_MAX_KIB = 256 * 1024
 
@@ -61,8 +61,10 @@ def round_trip(t, cluster, size):
     source = t.source(size)
     digest = md5_of(source)
     options = ("--json", "--jobs", "10")
-    put = cluster.ctl(*options, "put", "--block-size", "128M", source, "/film", seconds=300)
-    get = cluster.ctl(*options, "get", "/film", t.path("film"), seconds=300)
+    patient = ("--node-timeout", "1h")  # all nodes share one disk, which may stall
+    put = cluster.ctl(*options, "put", *patient, "--block-size", "128M", source, "/film",
+                      seconds=300)
+    get = cluster.ctl(*options, "get", *patient, "/film", t.path("film"), seconds=300)
     check_equal(md5_of(t.path("film")), digest, "MD5 before and after")
     check_equal(put.err + get.err, "", "what was said on stderr")
     peaks = {"put": put.peak_kib, "get": get.peak_kib}
@@ -87,6 +89,31 @@ def large_files_move_in_constant_memory(t):
         check_equal(len(stat["blocks"]), blocks, "blocks of 128 MiB")
         check_equal(stat["copies_min"], 2, "copies of every block")
         cluster.script("down", "--purge")
+
+
+@test
+@separate_daemons
+def a_silent_node_has_failed_only_after_the_node_timeout(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    source = t.source(3 * MIB)
+    for time in ("1s", "1h"):
+        cluster.ctl("put", "--node-timeout", time, source, "/file")
+    for words in (("put", source, "/file"), ("get", "/file", t.path("out")),
+                  ("sync", "zdfs:/", t.path("tree"))):
+        for time in ("999ms", "61m", "5"):
+            refused = cluster.ctl(*words, "--node-timeout", time, wanted=2)
+            check("--node-timeout" in refused.err, f"{words[0]} with {time}: {refused.err}")
+
+    cluster.freeze("storage-1")
+    warning = "storage node failed"
+    patient, usual = (cluster.begin("get", "--no-cache", *flags, "/file", t.path(name))
+                      for name, flags in (("patient", ("--node-timeout", "1h")), ("usual", ())))
+    wait_until(lambda: warning in usual.err, "the warning with the default")
+    cluster.thaw("storage-1")
+    usual.finish()
+    check_equal(patient.finish().err, "", "what the patient get says")
+    for name in ("patient", "usual"):
+        check_equal(md5_of(t.path(name)), md5_of(source), f"MD5 of the {name} get")
 
 
 @test

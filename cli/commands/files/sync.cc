@@ -116,6 +116,9 @@ int sync(Context& context, const SyncOptions& options) {
   auto rate = rate_of(options.choice);
   if (!rate) return context.fail("--bwlimit", rate.error());
   transfer.rate = *rate;
+  auto node_timeout = node_timeout_of(options.choice);
+  if (!node_timeout) return context.fail("--node-timeout", node_timeout.error());
+  transfer.part_deadline = *node_timeout;
   transfer.resume.wanted = true;
   auto lock = lock_options(context, *options.lock);
   if (!lock) return context.fail("", lock.error());

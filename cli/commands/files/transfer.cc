@@ -73,6 +73,9 @@ Result<TransferOptions> put_options(Context& context, const PutOptions& options)
   auto rate = rate_of(options.choice);
   if (!rate) return complain("--bwlimit", rate.error().text);
   transfer.rate = *rate;
+  auto node_timeout = node_timeout_of(options.choice);
+  if (!node_timeout) return complain("--node-timeout", node_timeout.error().text);
+  transfer.part_deadline = *node_timeout;
   transfer.resume.wanted = options.resume.resume;
   transfer.verify = options.resume.verify;
   return transfer;
@@ -259,6 +262,9 @@ int get(Context& context, GetOptions options) {
   auto rate = rate_of(options.choice);
   if (!rate) return context.fail("--bwlimit", rate.error());
   transfer.rate = *rate;
+  auto node_timeout = node_timeout_of(options.choice);
+  if (!node_timeout) return context.fail("--node-timeout", node_timeout.error());
+  transfer.part_deadline = *node_timeout;
   transfer.resume.wanted = options.resume.resume;
   transfer.verify = options.resume.verify;
   // A single argument is a file to be put here.

@@ -19,6 +19,8 @@ void add_move_options(Command command, MoveChoice& choice) {
   command.ignored_flag("-z,--compress", "as without it: nothing is compressed");
   command.option("--bwlimit", choice.rate, "bytes per second at most, such as 10M")
       .type_name("RATE");
+  command.option("--node-timeout", choice.node_timeout, "a node that is silent so long has failed")
+      .type_name("TIME");
 }
 
 Result<std::shared_ptr<RateLimit>> rate_of(const MoveChoice& choice) {
@@ -29,6 +31,13 @@ Result<std::shared_ptr<RateLimit>> rate_of(const MoveChoice& choice) {
   if (rate && *rate > 0) return std::make_shared<RateLimit>(*rate);
   return Error{Code::usage,
                "`" + choice.rate + "` is no rate; write bytes per second, like 500K or 10M"};
+}
+
+Result<Duration> node_timeout_of(const MoveChoice& choice) {
+  if (choice.node_timeout.empty()) return TransferOptions().part_deadline;
+  DFS_VALUE(const Duration time, parse_duration(choice.node_timeout));
+  if (time >= std::chrono::seconds(1) && time <= std::chrono::hours(1)) return time;
+  return Error{Code::usage, "it must be from 1s to 1h"};
 }
 
 TransferOptions transfer_options(const Context& context) {
