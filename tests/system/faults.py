@@ -25,6 +25,12 @@ def blocks_of(t):
     return "--block-size", "128M" if t.full else "32M"
 
 
+def get_of(t):
+    """Linux flushes gigabytes of output in one burst. That stalls the disk of all nodes."""
+    patience = ("--node-timeout", "1h") if t.full else ()
+    return *OPTIONS, "get", *patience, "/file", t.path("out")
+
+
 def harm(cluster, fault, name):
     """By a signal: the script would take as long as the rest of the transfer."""
     os.kill(cluster.pid(name), {"kill": signal.SIGKILL, "freeze": signal.SIGSTOP}[fault])
@@ -50,7 +56,7 @@ def put_with_fault(t, fault, storages=4):
     put.finish(seconds=300)
     check_quiet(t, put, f"put with one {fault}")
     check(put.report["copies"] >= 1, f"copies: {put.report}")
-    get = cluster.ctl(*OPTIONS, "get", "/file", t.path("out"), seconds=300)
+    get = cluster.ctl(*get_of(t), seconds=300)
     check_quiet(t, get, "get afterwards")
     check_equal(md5_of(t.path("out")), md5_of(source), "MD5")
     if fault == "freeze":
@@ -65,7 +71,7 @@ def get_with_fault(t, fault, storages=4):
     cluster = t.cluster(storages=storages, replicas=2)
     source = t.source(size_of(t))
     cluster.ctl(*OPTIONS, "put", *blocks_of(t), source, "/file", seconds=300)
-    get = cluster.begin(*OPTIONS, "get", "/file", t.path("out"))
+    get = cluster.begin(*get_of(t))
     get.wait_io("wchar", size_of(t) // 4)
     harm(cluster, fault, "storage-2")
     get.finish(seconds=300)
