@@ -29,6 +29,19 @@ void RaftChecker::disk_replaced(const Process& process) {
   seen_.erase(process.index());
 }
 
+// Only the lost disk knew of an election in which no other member has spoken. The candidate has
+// not won it, and the count of its own vote has ended with its process.
+void RaftChecker::rolled_back(const Process& process) {
+  const MemberId member = seen_[process.index()].member;
+  disk_replaced(process);
+  uint64_t witnessed = 0;
+  for (const auto& [_, other] : seen_) witnessed = std::max(witnessed, other.promised_term);
+  std::erase_if(votes_, [&](const auto& vote) {
+    const auto [voter, term] = vote.first;
+    return voter == member && vote.second == member && term > witnessed;
+  });
+}
+
 void RaftChecker::after_event(const Process& process, const Replica& replica) {
   const raft::Raft* const core = replica.core();
   if (core == nullptr) return;

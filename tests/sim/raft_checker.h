@@ -27,6 +27,7 @@ class RaftChecker {
   // As an entry is applied; where nobody can tell, some checks are left out.
   void applied(const Process& process, const Command& command);
   void disk_replaced(const Process& process);
+  void rolled_back(const Process& process);  // to an older state of its disk
 
   LogIndex committed() const { return committed_.empty() ? 0 : committed_.rbegin()->first; }
   size_t leaders() const { return leaders_.size(); }

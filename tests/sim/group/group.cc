@@ -185,7 +185,7 @@ bool Group::converged(std::string& why) const {
 void Group::roll_back(Process& process, const DiskImage& image) {
   process.kill(Crash::machine);
   process.return_to(image);
-  checker_.disk_replaced(process);
+  checker_.rolled_back(process);
 }
 
 void Group::replace_disk(Process& process) {

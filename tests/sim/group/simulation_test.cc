@@ -41,5 +41,7 @@ TEST_SUITE("sim_group") {
   TEST_CASE("a group keeps its promises through everything that goes wrong") {
     for (const uint64_t seed : {1, 2, 3, 4, 5}) check_seed(seed);
     check_seed(1427);  // a pre-vote of an old term started an election within the lease
+    // A candidate returns to an older disk before any other member has heard of its term.
+    check_seed(149921777002111);
   }
 }
