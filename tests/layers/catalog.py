@@ -9,7 +9,7 @@ from typing import Iterable, Iterator
 import submission
 from backlog import Backlog
 from piece import ALONE, BACKGROUND, FUZZERS, LARGE, SYSTEM, UNITS, WAITING, Lane, Piece
-from system_tests import Batch, batches, sources_of
+from system_tests import Batch, batches, is_large, sources_of
 
 KINDS = ("everything vault codes archive mounts buckets cluster foresight locks group "
          "servers").split()
@@ -175,7 +175,9 @@ def release_layer(backlog: Backlog) -> Iterator[Piece]:
     yield from units("full-asan-unit", "asan", 192, env=(SOAK,))
     yield from units("full-unit", "release", 48, env=(SOAK,))
     every = of_layers("first", "deep", "release")
-    yield from system("full-system", every, "--full", lane=LARGE, sanitizers=True)
+    for batch in sorted(every, key=is_large, reverse=True):
+        yield from system("full-system", [batch], "--full", lane=LARGE if is_large(batch) else None,
+                          sanitizers=True)
     yield old_kernel("full-old-kernel", "--full")
     yield dataclasses.replace(TIDY, step="full-clang-tidy", command=("env", SOAK, *TIDY.command))
     for kind in KINDS:

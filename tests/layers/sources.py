@@ -10,7 +10,8 @@ import os
 
 from piece import Piece
 
-NO_SOURCES = {"build", "__pycache__", "node_modules", ".git", ".mypy_cache", ".pytest_cache"}
+NO_SOURCES = {"build", "__pycache__", "node_modules", ".git", ".mypy_cache", ".pytest_cache",
+              "record.jsonl"}
 
 
 def all_files() -> list[str]:

@@ -41,6 +41,11 @@ def text_of(name: str) -> str:
     return path.read_text(encoding="utf-8") if path.exists() else ""
 
 
+def is_large(batch: Batch) -> bool:
+    """In the last layer. Most files have one size for all layers."""
+    return batch.layer == "release" or re.search(r"\.full\b", text_of(batch.file)) is not None
+
+
 @functools.cache
 def used_by(name: str) -> set[str]:
     return set(filter(text_of, map("".join, USE.findall(text_of(name)))))

@@ -2,7 +2,7 @@
 import json
 import os
 
-from stand_in_tree import DEEP, Tree
+from stand_in_tree import DEEP, STAND_INS, Tree
 from support import check, check_equal, read_bytes, test, wait_until, write_bytes
 
 SYSTEM = ("--deep", "--only", "deep-system")
@@ -106,6 +106,28 @@ def the_stalest_pieces_come_first_also_on_another_machine(t):
     there.write({"broker/a.cc": ""})
     there.last_lines(*SYSTEM, "--record", joined)
     check_equal(there.take("begun"), ["shell", "webdav", "vault", "mounts", "locks"], "the order")
+
+
+@test
+def a_copy_of_the_record_in_the_tree_makes_no_piece_run_again(t):
+    tree = Tree(t)
+    tree.write({"tests/system/vault.py": 'read("tests/layers")'})  # so it depends on .ci/ too
+    tree.last_lines(*SYSTEM)
+    os.rename(tree.record, copy := f"{tree.root}/.ci/record.jsonl")
+    check_equal(tree.last_lines(*SYSTEM, "--record", copy, "--list"), [], "with the copy")
+    check_equal(len(tree.last_lines(*SYSTEM, "--list")), len(DEEP), "without it")
+
+
+@test
+def the_last_layer_runs_small_tests_together_and_not_beside_large_ones(t):
+    tree = Tree(t)
+    meets_three = """[ -e build/large-ended ] || exit 1
+        timeout 60 sh -c 'until [ $(wc -l < build/begun) -ge 5 ]; do sleep 0.1; done' || exit 1"""
+    tree.write({f"build/{name}": meets_three for name in ("tour", *DEEP)})
+    tree.write({"tests/system/run.py": STAND_INS["tests/system/run.py"].replace("alone", "usual"),
+                "tests/system/vault.py": "t.full", "build/vault": ": > build/large-ended"})
+    check_equal(tree.last_lines("--release", "--only", "full-system")[0], "0 of 6 pieces remain",
+                "the end")
 
 
 @test
