@@ -1,9 +1,7 @@
-# Built with the preset `fuzz`. The golden vectors are the seed corpus of the first:
-#   build/fuzz/bin/fuzz_decode -max_total_time=30 build/fuzz/corpus tests/messages/golden
-#   build/fuzz/bin/fuzz_segment -max_total_time=30 build/fuzz/corpus_segment
-#   build/fuzz/bin/fuzz_s3_chunks -max_total_time=30
-#   build/fuzz/bin/fuzz_s3_formats -max_total_time=30
-#   build/fuzz/bin/fuzz_frames -max_total_time=30
+# Built with the preset `fuzz`. Each target keeps its own corpus, and two have first inputs:
+#   build/fuzz/bin/fuzz_segment -max_total_time=30 build/fuzz/corpus/segment
+#   build/fuzz/bin/fuzz_decode -max_total_time=30 build/fuzz/corpus/decode tests/messages/golden
+#   build/fuzz/bin/fuzz_s3_formats build/fuzz/corpus/s3_formats tests/fuzz/s3_formats
 add_executable(fuzz_decode decode.cc)
 target_link_libraries(fuzz_decode PRIVATE dfs_messages)
 target_link_options(fuzz_decode PRIVATE -fsanitize=fuzzer)
@@ -55,4 +53,6 @@ target_compile_options(fuzz_s3_formats PRIVATE -ffunction-sections)
 # clang 14 cannot assemble this check before the coroutines of http.cc.
 target_compile_options(fuzz_s3_formats PRIVATE -fno-sanitize=function)
 target_link_options(fuzz_s3_formats PRIVATE -fsanitize=fuzzer -fuse-ld=lld -Wl,--gc-sections)
-file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/corpus)
+foreach(target IN ITEMS decode frames segment s3_chunks s3_formats)
+  file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/corpus/${target})
+endforeach()

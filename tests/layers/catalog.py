@@ -15,7 +15,9 @@ KINDS = ("everything vault codes archive mounts buckets cluster foresight locks 
          "servers").split()
 SEEDS_IN_A_PIECE = 50
 SEED_HOURS = 2  # of one processor, for all kinds together
-FUZZ_TARGETS = ("decode", "segment", "s3_chunks", "s3_formats", "frames")
+# With the folders of their first inputs.
+FUZZ_TARGETS = {"decode": ["tests/messages/golden"], "segment": [], "s3_chunks": [],
+                "s3_formats": ["tests/fuzz/s3_formats"], "frames": []}
 FUZZ_MINUTES = 10
 FAILED_LOGS = "build/test-logs/failed"
 
@@ -194,7 +196,7 @@ def release_layer(backlog: Backlog) -> Iterator[Piece]:
         yield Piece("fuzz", f"{target}-{minute}",
                     (f"build/fuzz/bin/fuzz_{target}", "-max_total_time=60", "-max_len=4096",
                      "-print_final_stats=1", "-artifact_prefix=build/test-logs/",
-                     "build/fuzz/corpus", "tests/messages/golden"),
+                     f"build/fuzz/corpus/{target}", *FUZZ_TARGETS[target]),
                     FUZZERS, CODE, BUILDS["fuzz"], counts=False)
     yield in_other_debian(
         "quickstart", "deploy/quickstart.sh && exec deploy/quickstart.sh --stop",
