@@ -5,6 +5,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/machines/roll_call.h"
 #include "broker/config.h"
+#include "cli/commands.h"
 #include "cli/commands/cluster/health_files.h"
 #include "cli/views/findings_view.h"
 #include "messages/cluster/finding_words.h"
