@@ -145,8 +145,19 @@ bool Intake::wait(int timeout_ms) {
   return true;
 }
 
-// The other end of a connection, or of a listening socket, whose descriptor is the event's value.
+// A short connection has ended before this thread hears of it, and its descriptor may be that of
+// another file by now. So the newest events come before each use of a descriptor.
 void Intake::hear() {
+  for (read_events(); !accepted_.empty(); read_events()) {
+    const int descriptor = accepted_.extract(accepted_.begin()).value();
+    send_unpaced_if_local(descriptor);
+    // Told of what arrives, once for whatever came since it was asked for.
+    add_to(epoll_, descriptor, EPOLLIN | EPOLLET);
+  }
+}
+
+// The other end of a connection, or of a listening socket, whose descriptor is the event's value.
+void Intake::read_events() {
   zmq::message_t frame;
   while (watcher_.recv(frame, zmq::recv_flags::dontwait)) {
     uint16_t event = 0;
@@ -163,12 +174,11 @@ void Intake::hear() {
     Connection& connection = connections_[descriptor];
     if (connection.open) --open_;
     connection = Connection();
+    accepted_.erase(static_cast<int>(descriptor));
     if (event != ZMQ_EVENT_ACCEPTED) continue;
     connection.open = true;
     ++open_;
-    send_unpaced_if_local(static_cast<int>(descriptor));
-    // Told of what arrives, once for whatever came since it was asked for.
-    add_to(epoll_, static_cast<int>(descriptor), EPOLLIN | EPOLLET);
+    accepted_.insert(static_cast<int>(descriptor));
   }
 }
 

@@ -24,6 +24,7 @@
 #include <atomic>
 #include <cstdint>
 #include <mutex>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -74,6 +75,7 @@ class Intake {
   void watch();
   bool wait(int timeout_ms);
   void hear();
+  void read_events();
   bool look(int descriptor, Instant now);
   bool goes_on_too_long(int descriptor, Connection& connection, Instant now);
   bool has_completed(int descriptor);
@@ -100,6 +102,7 @@ class Intake {
   int stop_;
   std::vector<Connection> connections_;  // by descriptor
   std::vector<int> moved_;               // descriptors, to be looked at
+  std::set<int> accepted_;               // open, and not in the epoll set yet
   std::thread thread_;
 };
 
