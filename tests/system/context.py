@@ -87,7 +87,9 @@ class Context:
             text = read_bytes(path).decode(errors="replace")
             found = re.search(r"^.*(\w+Sanitizer|runtime error): .*", text, re.M)
             if found:
-                reports.append(f"{os.path.basename(path)}: {text[found.start():][:3000]}")
+                # Names of templates are long, and a race needs the stacks of both threads.
+                lines = [line[:250] for line in text[found.start():].splitlines()[:150]]
+                reports.append(f"{os.path.basename(path)}: " + "\n".join(lines))
         return reports
 
     def close(self, keep):
