@@ -34,7 +34,9 @@ void Poller::set(std::vector<int> descriptors) {
 }
 
 void Poller::remove(int descriptor) {
-  if (descriptor >= 0) (void)epoll_ctl(epoll_, EPOLL_CTL_DEL, descriptor, nullptr);
+  if (descriptor < 0) return;
+  (void)epoll_ctl(epoll_, EPOLL_CTL_DEL, descriptor, nullptr);
+  std::ranges::replace(descriptors_, descriptor, -1);
 }
 
 std::span<const size_t> Poller::wait(int timeout_ms) {

@@ -19,7 +19,8 @@ class Poller {
   // From now on it waits for these. It skips a negative one. A number may have been closed, and
   // opened again, since the last call.
   void set(std::vector<int> descriptors);
-  // Call it before you close a descriptor that has a duplicate, also one in another process.
+  // Call it before you close a descriptor. Else its duplicates still wake the poller, and the next
+  // set() uses a number that another thread may have got. Its place then has -1.
   void remove(int descriptor);
 
   // The places of the readable descriptors in the list of set(). Valid until the next wait.

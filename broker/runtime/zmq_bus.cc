@@ -341,6 +341,8 @@ void ZmqBus::serve_connections(Actor& actor) {
 void ZmqBus::report_broken(Actor& actor) {
   const std::vector<std::unique_ptr<Connection>> broken = std::exchange(broken_, {});
   for (const auto& connection : broken) {
+    poller_.remove(descriptor_of(connection->dealer));
+    poller_.remove(descriptor_of(connection->watcher));
     if (connection->key == connection->link) actor.link_down(connection->link);
   }
 }

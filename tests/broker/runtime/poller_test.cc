@@ -28,6 +28,7 @@ TEST_SUITE("poller") {
     CHECK(readable_places(poller) == std::vector<size_t>{0});
 
     poller.remove(quiet);
+    CHECK(poller.descriptor_at(0) == -1);
     close(quiet);
     CHECK(readable_places(poller).empty());  // although its duplicate is open
     close(loud);
