@@ -240,11 +240,11 @@ Result<RoomReply> HeadReports::room(Rows& rows, const GetRoom& request, const Re
     const ClassView disks(head_.cluster, head_.members, disk_class);
     RoomReply raw;
     for (const NodeView& node : head_.cluster.map().nodes) {
-      const std::optional<ClassSpace> space = disks.space(node.node);
-      if (node.state != NodeState::up || !space) continue;
-      raw.bytes += space->total_bytes;
-      const uint64_t kept = space->kept.for_repairs + space->kept.for_node;
-      raw.bytes_free += space->free_bytes() - std::min(space->free_bytes(), kept);
+      if (node.state != NodeState::up) continue;
+      const ClassSpace space = disks.assumed_space(node);
+      raw.bytes += space.total_bytes;
+      const uint64_t kept = space.kept.for_repairs + space.kept.for_node;
+      raw.bytes_free += space.free_bytes() - std::min(space.free_bytes(), kept);
     }
     return raw;
   };

@@ -52,6 +52,10 @@ bool ClassView::accepts_writes(NodeId node) const {
   return view != nullptr && is_on(*view) && (!disks || disks->accepts_writes);
 }
 
+ClassSpace ClassView::assumed_space(const NodeView& node) const {
+  return space(node.node).value_or(ClassSpace{name_, size(node)});
+}
+
 SymptomList class_troubles(const ClusterView& cluster, const Members& members) {
   const ClusterMap& map = cluster.map();
   SymptomList troubles;

@@ -28,6 +28,8 @@ class ClassView {
   std::optional<ClassSpace> space(NodeId node) const;
   std::optional<uint64_t> free_bytes(NodeId node) const;
   bool accepts_writes(NodeId node) const;
+  // For sums over all nodes. Until its first heartbeat, a node counts as empty disks of its size.
+  ClassSpace assumed_space(const NodeView& node) const;
 
  private:
   const ClusterView& cluster_;

@@ -111,7 +111,7 @@ std::vector<BalanceNode> Repairs::nodes_to_balance(const ClassView& disks) const
     node.host = view.host;
     node.rack = view.rack;
     node.takes = disks.accepts_writes(view.node);
-    const ClassSpace space = disks.space(view.node).value_or(ClassSpace{{}, disks.size(view)});
+    const ClassSpace space = disks.assumed_space(view);
     node.total = space.total_bytes;
     node.others = others_on(view.node, disks, space.used_bytes);
     const bool has_room = room_for_fills(space) > 0 && !cramped.contains(view.node);

@@ -151,6 +151,23 @@ TEST_CASE("the room of a directory is that of its class") {
   CHECK(test.ask(GetRoom{test.ask(Stat{"/"})->info.ino})->bytes == 1'500'000);
 }
 
+TEST_CASE("the room counts a node that has joined and has sent no heartbeat yet") {
+  TestStorages test;
+  REQUIRE(test.join('1', {}, {kHdd, kSsd}).ok());
+  REQUIRE(test.join('2', {}, {kHdd, kSsd}).ok());
+  REQUIRE(test.ask(pool_on("fast", "ssd")).ok());
+  REQUIRE(test.ask(MakeDir{"/fast"}).ok());
+  REQUIRE(test.ask(SetAttributes{"/fast", true, "fast"}).ok());
+  REQUIRE(test.ask(OpenMount{{kRootIno}}).ok());
+  for (auto& [number, node] : test.nodes) node.beats = false;
+  test.run(1s);
+  const auto room = test.ask(GetRoom{kRootIno});
+  REQUIRE_MESSAGE(room.ok(), room.error().describe());
+  CHECK(room->bytes == 1'000'000);
+  CHECK(room->bytes_free == 1'000'000);
+  CHECK(test.ask(GetRoom{test.ask(Stat{"/fast"})->info.ino})->bytes == 100'000);
+}
+
 TEST_CASE("a repair and a drain stay within the class") {
   ClassedCluster test({{kSsd}, {kSsd}, {kSsd}, {kSsd}, {kHdd}});
   test.fill_fast();
