@@ -117,15 +117,15 @@ void GroupTime::reckon(Time now, const Quorum& quorum) {
   }
   // Most members are new, and were not heard yet.
   if (!clocks) clocks = Reached{*own_, *own_};
+  const int64_t log = log_ms_ - in_ms(now);
+  const bool wrong = log_ms_ != 0 && clocks->least - log > kAwayMaxMs;  // matters only at a start
   if (!time_) {
-    const int64_t log = log_ms_ - in_ms(now);
-    const bool wrong = log_ms_ != 0 && clocks->least - log > kAwayMaxMs;
     set_time(now, wrong ? log : std::max(clocks->least, log));
     if (!wrong) settles_until_ = now + kSettles;
   }
   const int64_t reached = clocks->nearest_to(*time_);
   shown_ = reached;
-  const bool late = now < settles_until_ && clocks->least > *time_;
+  const bool late = now < settles_until_ && clocks->least > *time_ && !wrong;
   if (clocks->most - clocks->least <= kStepMs) settles_until_ = now;
   if (late || std::abs(reached - *time_) <= kStepMs) {
     set_time(now, reached);

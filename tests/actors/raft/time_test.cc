@@ -93,6 +93,20 @@ TEST_SUITE("raft") {
     }
   }
 
+  TEST_CASE("two clocks that are a year ahead by turns do not move the time just after a start") {
+    Clocks group(3);
+    for (const MemberId id : {1, 2, 3}) group.crash(id);
+    group[2].wall_ahead_ms = kWallMs + kYearMs;
+    group.start(1);
+    group.start(2);
+    group.elect(1);
+    group.cut(2, 1);  // so the leader remembers the wrong clock
+    group[2].wall_ahead_ms = kWallMs;
+    group[1].wall_ahead_ms = kWallMs + kYearMs;
+    group.run(100ms);
+    CHECK(near(group.logged_ms(1), group.right_ms()));
+  }
+
   TEST_CASE("what must not be undone goes by the time without its steps forward") {
     constexpr Time kDay = std::chrono::hours(24);
     Clocks group(1);
