@@ -5,7 +5,7 @@
 // OUT has node_modules. The JSON file STATE is read for each request. It has `people` (claims by
 // subject), and may have a `fault`, which spoils the answers of the provider.
 
-import { createHmac, generateKeyPairSync, sign } from "node:crypto";
+import { createHmac, createPrivateKey, generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -17,7 +17,13 @@ const [out, state_file, redirect] = process.argv.slice(2);
 const source = createRequire(join(out, "package.json")).resolve("oidc-provider");
 const { default: Provider } = await import(pathToFileURL(source));
 const state = () => JSON.parse(readFileSync(state_file, "utf8"));
-const new_key = () => generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
+// A key object from the generator shares a lock with the generator. Node 20 deadlocks if the
+// garbage collector frees the generator during an export. A key from PEM has its own lock.
+const new_key = () => createPrivateKey(generateKeyPairSync("rsa", {
+  modulusLength: 2048,
+  publicKeyEncoding: { type: "spki", format: "pem" },
+  privateKeyEncoding: { type: "pkcs8", format: "pem" },
+}).privateKey);
 const key = new_key();
 
 const server = createServer().listen(0, "127.0.0.1");
