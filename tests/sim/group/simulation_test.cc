@@ -43,5 +43,7 @@ TEST_SUITE("sim_group") {
     check_seed(1427);  // a pre-vote of an old term started an election within the lease
     // A candidate returns to an older disk before any other member has heard of its term.
     check_seed(149921777002111);
+    // A write begins amid the faults, and its time is up just after they have ended.
+    check_seed(268026232007594);
   }
 }

@@ -70,12 +70,14 @@ Task<void> GroupWorker::work(Caller* caller) {
   while (left_ > 0 && findings_.good()) {
     --left_;
     ++findings_.operations;
+    began_strict_ = strict;
     Task<void> operating = operate(caller);
     co_await operating;
     Task<void> pausing = sleep(caller->bus(), random_.between(Duration(0), options_.pause_max));
     co_await pausing;
   }
   while (reads_ > 0 && findings_.good()) {
+    began_strict_ = strict;
     Task<void> reading = read(caller, "register-" + number(reads_--));
     co_await reading;
   }
@@ -113,7 +115,7 @@ Task<void> GroupWorker::operate(Caller* caller) {
 void GroupWorker::failed(const std::string& what, const Error& error) {
   ++findings_.unknown;
   world_.trace("unknown", process_.name(), 0, what + ": " + error.describe());
-  if (strict) {
+  if (began_strict_) {
     findings_.fault(process_.name() + ": " + what +
                     " must succeed in a healthy group: " + error.describe());
   }
@@ -169,7 +171,7 @@ Task<void> GroupWorker::read_stale(Caller* caller, std::string name) {
     failed("stale read of " + name, reply.error());
     co_return;
   }
-  const Duration since(static_cast<int64_t>(strict ? reply->since_ns : 0));
+  const Duration since(static_cast<int64_t>(began_strict_ ? reply->since_ns : 0));
   if (group_.timeline().held(name, reply->value, since)) co_return;
   findings_.fault(process_.name() + ": a stale read of " + name + " found " + number(reply->value) +
                   ", which it did not hold since " + number(static_cast<uint64_t>(since.count())) +

@@ -20,7 +20,7 @@ class GroupWorker {
   // To be called again and again: notices that the client died, goes to work when it runs.
   void poll();
   bool done() const { return left_ == 0 && !busy_; }
-  bool strict = false;  // from now on every operation must have its outcome
+  bool strict = false;  // each operation that begins from now on must have its outcome
 
   // Reads every register once more.
   void assign_reads() { reads_ = options_.registers; }
@@ -51,6 +51,7 @@ class GroupWorker {
   uint32_t left_ = 0;
   uint32_t reads_ = 0;
   bool busy_ = false;
+  bool began_strict_ = false;  // the operation that is under way
 };
 
 }  // namespace dfs::sim
