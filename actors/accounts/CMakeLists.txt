@@ -51,6 +51,7 @@ dfs_library(dfs_accounts
   passwords/throttle.cc
   policy_desk.cc
   prolong_desk.cc
+  repetition_desk.cc
   reset_desk.cc
   role_desk.cc
   session_desk.cc

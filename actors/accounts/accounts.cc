@@ -65,6 +65,7 @@ void Accounts::stop() {
 }
 
 bool Accounts::receive(const Envelope& envelope) {
+  if (repetitions_.receive(envelope)) return true;
   return sessions_.receive(envelope) || access_keys_.receive(envelope) ||
          shares_.receive(envelope) || users_.receive(envelope) || groups_.receive(envelope) ||
          tickets_.receive(envelope) || outside_.receive(envelope) || exports_.receive(envelope) ||

@@ -14,6 +14,7 @@
 #include "actors/accounts/own_roles.h"
 #include "actors/accounts/policy_desk.h"
 #include "actors/accounts/prolong_desk.h"
+#include "actors/accounts/repetition_desk.h"
 #include "actors/accounts/reset_desk.h"
 #include "actors/accounts/role_desk.h"
 #include "actors/accounts/session_desk.h"
@@ -87,6 +88,7 @@ class Accounts {
   OwnRoles own_roles_;
   FactorDesk factors_;
   PolicyDesk policies_{context_, tickets_};
+  RepetitionDesk repetitions_{context_, tickets_, passwords_, granter_};
 };
 
 }  // namespace dfs::lock

@@ -64,6 +64,16 @@ Result<Ticket> TicketDesk::admin_of(const Envelope& envelope) {
   return Error{Code::denied, "only administrators may do that", {{"reason", reason::kRole}}};
 }
 
+std::optional<Ticket> TicketDesk::ended_ticket_of(const Envelope& envelope) {
+  const auto judged = judge_.judge(envelope.header.ticket, replica_.time_ms(), true);
+  if (judged) return std::nullopt;
+  const auto why = judged.error().cause.find("reason");
+  if (why == judged.error().cause.end() || why->second != reason::kRevoked) return std::nullopt;
+  Result<Ticket> ticket = unverified_ticket(envelope.header.ticket);
+  if (!ticket) return std::nullopt;
+  return std::move(*ticket);
+}
+
 // What is for the cluster itself, and for administrators who look at the same.
 bool TicketDesk::refused_outsider(const Envelope& envelope) {
   if (is_of_cluster(envelope.header.from)) return false;

@@ -2,6 +2,8 @@
 // signs them.
 #pragma once
 
+#include <optional>
+
 #include "actors/accounts/account_part.h"
 #include "actors/accounts/audit.h"
 #include "messages/ticket.h"
@@ -24,6 +26,8 @@ class TicketDesk : private AccountPart {
   // Whose ticket the request carries. Counts what is refused.
   Result<Ticket> asker_of(const Envelope& envelope, bool may_be_first = false);
   Result<Ticket> admin_of(const Envelope& envelope);
+  // The ticket of the request, if it is genuine and was ended before its time.
+  std::optional<Ticket> ended_ticket_of(const Envelope& envelope);
   // Refuses the request unless it comes from the cluster itself or from an administrator.
   bool refused_outsider(const Envelope& envelope);
 

@@ -31,6 +31,13 @@ void Replica::propose(Command command, std::function<void(Result<Outcome>)> done
   state_->proposer.propose(std::move(command), std::move(done));
 }
 
+std::optional<Outcome> Replica::remembered(const Command& command) const {
+  if (!state_->seat.refusal()) return std::nullopt;
+  Result<std::optional<Outcome>> reply = state_->applied.reply_for(command);
+  if (!reply) return std::nullopt;
+  return std::move(*reply);
+}
+
 void Replica::read(std::function<void(Result<void>)> go) {
   state_->leader_reads.read(std::move(go));
 }

@@ -112,6 +112,8 @@ class Replica {
   // request), sent to the new leader, is applied once. After `io_error` the outcome is unknown, and
   // the replica takes nothing more. A replica that is destroyed calls nobody.
   void propose(Command command, std::function<void(Result<Outcome>)> done);
+  // The outcome that propose() would give from memory. It puts nothing into the log.
+  std::optional<Outcome> remembered(const Command& command) const;
 
   // Calls `go` at once, or a little later, when rows of the table may be read so that the answer is
   // linearizable. Errors: `not_leader`, `unavailable`, `busy`, `stopping`, `io_error`.

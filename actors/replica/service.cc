@@ -96,18 +96,25 @@ void Service::change_with(const Envelope& envelope, Type type, std::string body)
       [this](const Envelope& origin, const Result<Outcome>& outcome) { answer(origin, outcome); });
 }
 
-void Service::propose_for(const Envelope& envelope, Type type, std::string body, Proposed done) {
-  const Result<FairShares::Seat> seat = seat_for(envelope);
-  if (!seat) return done(origin_of(envelope), seat.error());
-  const Header& header = envelope.header;
+Command Service::command_for(const Header& request, Type type, std::string body) const {
   Command command;
   command.type = type;
   command.body = std::move(body);
-  command.client = header.request != 0 ? header.from : std::string();
-  command.request = header.request;
-  command.trace = header.trace;
+  command.client = request.request != 0 ? request.from : std::string();
+  command.request = request.request;
+  command.trace = request.trace;
   stamp(command);
-  service_replica_.propose(std::move(command),
+  return command;
+}
+
+std::optional<Outcome> Service::remembered(const Envelope& envelope) const {
+  return service_replica_.remembered(command_for(envelope.header, envelope.header.type, {}));
+}
+
+void Service::propose_for(const Envelope& envelope, Type type, std::string body, Proposed done) {
+  const Result<FairShares::Seat> seat = seat_for(envelope);
+  if (!seat) return done(origin_of(envelope), seat.error());
+  service_replica_.propose(command_for(envelope.header, type, std::move(body)),
                            [origin = origin_of(envelope), done = std::move(done), held = *seat](
                                const Result<Outcome>& outcome) { done(origin, outcome); });
 }

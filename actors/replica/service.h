@@ -72,6 +72,8 @@ class Service {
   // that a retry is answered like the first. `done` gets the envelope back, without its content.
   using Proposed = std::function<void(const Envelope& origin, const Result<Outcome>& outcome)>;
   void propose_for(const Envelope& envelope, Type type, std::string body, Proposed done);
+  // The outcome of this request, if the log has taken it before and still remembers that.
+  std::optional<Outcome> remembered(const Envelope& envelope) const;
   // A command of the leader's own. `done` is not called when this member stops leading meanwhile,
   // even if it leads again by then.
   template <Message M>
@@ -102,6 +104,7 @@ class Service {
   uint64_t reigns = 0;   // grows with each beginning and each end of leading
 
  private:
+  Command command_for(const Header& request, Type type, std::string body) const;
   // A place among the changes and reads that wait. `busy` if the asker has their share of them.
   Result<FairShares::Seat> seat_for(const Envelope& request);
   void when_readable(const Envelope& request, std::function<void(Result<void>)> go);

@@ -7,6 +7,7 @@ dfs_test_suite(accounts
   password_forms_test.cc
   people_test.cc
   relayed_log_ins_test.cc
+  repetitions_test.cc
   sessions_test.cc
   shares_test.cc
   teams_test.cc
