@@ -49,7 +49,10 @@ Nemesis::Nemesis(World& world, Cluster& cluster, CopiesChecker& copies, const Op
   add(options.split_heads, [this] { harms_.split(cluster_.monitors(), {&some_monitor()}); });
   add(options.break_connections, [this] { harms_.break_connections(victim()); });
   add(options.jump_clocks, [this] { harms_.jump_clock(victim(), 100'000); });
-  add(options.wrong_clocks, [this] { harms_.lose_time(some_monitor().machine()); });
+  // A founder dates the first entry by its own clock. Nothing can show that this clock is wrong.
+  add(options.wrong_clocks, [this] {
+    if (founded_) harms_.lose_time(some_monitor().machine());
+  });
   add(options.stop_orderly, [this] { harms_.stop(victim()); });
   add(options.fill_disks, [this] { harms_.fill_disk(disk_victim(), 4 << 20); });
   add(options.break_disks, [this] { harms_.break_disk(disk_victim()); });
@@ -90,6 +93,7 @@ void Nemesis::schedule() {
   world_.after(pause, [this] {
     if (!active_) return;
     ++count_;
+    founded_ = founded_ || !options_.faults_from_start || cluster_.leader() != nullptr;
     random_.pick(kinds_)();
     schedule();
   });

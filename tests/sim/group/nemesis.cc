@@ -25,7 +25,10 @@ GroupNemesis::GroupNemesis(World& world, Group& group, const GroupOptions& optio
   add(options.break_connections, [this] { harms_.break_connections(victim()); });
   // Requests are remembered for minutes of logged time; jumps must not add up to that.
   add(options.jump_clocks, [this] { harms_.jump_clock(victim(), 20'000); });
-  add(options.wrong_clocks, [this] { harms_.lose_time(victim().machine()); });
+  // A founder dates the first entry by its own clock. Nothing can show that this clock is wrong.
+  add(options.wrong_clocks, [this] {
+    if (founded_) harms_.lose_time(victim().machine());
+  });
   add(options.stop_orderly, [this] { harms_.stop(victim()); });
   add(options.fill_disks, [this] { harms_.fill_disk(victim(), 64 << 10); });
   add(options.break_disks, [this] { harms_.break_disk(victim()); });
@@ -53,6 +56,7 @@ void GroupNemesis::schedule() {
   world_.after(pause, [this] {
     if (!active_) return;
     ++count_;
+    founded_ = founded_ || !options_.faults_from_start || group_.leader() != nullptr;
     random_.pick(kinds_)();
     schedule();
   });

@@ -48,6 +48,7 @@ class GroupNemesis {
   std::vector<Harm> kinds_;
   std::vector<Process*> machines_;  // hosts and clients
   bool active_ = false;
+  bool founded_ = false;  // the log has its first entry
   bool changing_ = false;
   uint64_t count_ = 0;
 };

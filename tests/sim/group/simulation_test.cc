@@ -45,5 +45,6 @@ TEST_SUITE("sim_group") {
     check_seed(149921777002111);
     // A write begins amid the faults, and its time is up just after they have ended.
     check_seed(268026232007594);
+    check_seed(104755491000879);  // the founder dies before it has written its first entry
   }
 }
