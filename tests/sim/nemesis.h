@@ -52,7 +52,7 @@ class Nemesis {
   std::vector<Harm> kinds_;
   std::vector<Process*> victims_;  // anybody but those that check
   bool active_ = false;
-  bool founded_ = false;  // the log has its first entry
+  bool founded_ = false;   // the log has its first entry
   bool changing_ = false;  // a head is being replaced
   uint64_t count_ = 0;
 };
