@@ -51,6 +51,10 @@ void SnapshotInstaller::start_fetch(InstallSnapshot offer) {
     return tools_.peers.link(from, seat_.core().members());
   };
   fetch_settings.to = tools_.peers.address(offer.from);
+  fetch_settings.has_other_source = [this, from = offer.from] {
+    const MemberId leader = seat_.core().leader();
+    return leader != 0 && leader != from;
+  };
   fetch_settings.parts_in_flight = tools_.settings.snapshot_parts_in_flight;
   fetch_settings.part_bytes = tools_.settings.snapshot_part_bytes;
   tools_.bus.log(Level::info, "fetching a snapshot",

@@ -160,7 +160,7 @@ Task<Result<void>> SnapshotFetch::fetch(Part part) {
     if (answer.code() == Code::not_found || answer.code() == Code::invalid) {
       co_return answer.error();
     }
-    if (bus_.now() - progress_at_ >= kGiveUp) {
+    if (bus_.now() - progress_at_ >= (settings_.has_other_source() ? kPartDeadline : kGiveUp)) {
       co_return Error{Code::unavailable, "nothing of the snapshot arrived for a while"};
     }
     ++repeats_;

@@ -20,6 +20,8 @@ class SnapshotFetch {
     // To whoever offers it, asked for each part: a link that broke may come back as another.
     std::function<Link()> link;
     std::string to;  // likewise, the address
+    // Whether another member leads by now. Then the fetch waits less for one that is silent.
+    std::function<bool()> has_other_source;
     size_t parts_in_flight = 4;
     uint64_t part_bytes = kPartBytes;
   };

@@ -150,6 +150,20 @@ TEST_SUITE("replica") {
     CHECK(members.at(3).rows() == members.at(2).rows());
   }
 
+  TEST_CASE("a member soon leaves the snapshot of a silent former leader for that of the new one") {
+    Behind members;
+    int parts = 0;
+    members.pass = [&](MemberId from, MemberId, Envelope& envelope) {
+      return from != 1 || envelope.header.type != Type::ReadSnapshotReply || ++parts <= 3;
+    };
+    members.add();
+    REQUIRE(members.run_until([&] { return parts > 3; }));
+    members.leader()->replica->transfer({2}, [](Result<MemberId>) {});
+    CHECK(members.run_until([&] { return has_name(members.at(3).told, "restored"); }, 5s));
+    CHECK(members.run_until([&] { return members.equal(); }));
+    CHECK(members.at(3).rows() == members.at(2).rows());
+  }
+
   TEST_CASE("a crash at any step of the installation leaves the old state or the new") {
     uint64_t interrupted = 0;
     for (uint64_t seed = 0; seed < 60; ++seed) {

@@ -46,5 +46,6 @@ TEST_SUITE("sim_group") {
     // A write begins amid the faults, and its time is up just after they have ended.
     check_seed(268026232007594);
     check_seed(104755491000879);  // the founder dies before it has written its first entry
+    check_seed(212742926005493);  // a needed voter waits for the snapshot of a former leader
   }
 }
