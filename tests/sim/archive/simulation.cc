@@ -1,5 +1,7 @@
 #include "tests/sim/archive/simulation.h"
 
+#include <algorithm>
+
 #include "actors/client/ask.h"
 #include "actors/client/recovery/restore_heads.h"
 #include "tests/sim/archive/checker.h"
@@ -192,7 +194,20 @@ class LossOfHeads {
     world_.run_for(seconds(3));
   }
 
+  // The heads go by the last heartbeat, and a broker repeats one from when the disk was full. The
+  // node corrects that when it has joined again.
+  bool await_room() {
+    const auto has_room = [](const NodeStatus& node) { return node.heartbeat.accepts_writes; };
+    for (const Duration end = world_.now() + seconds(5); world_.now() < end;) {
+      const Result<ClusterStatus> status = await(client().status());
+      if (status && std::ranges::all_of(status->nodes, has_room)) return true;
+      world_.run_for(milliseconds(100));
+    }
+    return expect(false, "the restored heads take a node for full, although it has room");
+  }
+
   bool write_anew() {
+    if (options_.fill_disks && !await_room()) return false;
     const Content content{random_.next(), 100'000};
     const Result<TransferReport> put = await(client().put(make_source(content, false), kNew, {}));
     const Result<ClusterMap> map = await(client().map());
