@@ -105,5 +105,7 @@ TEST_SUITE("sim") {
   TEST_CASE("seeds that found a fault of a restore find none any more") {
     check_restore(651);   // a dead node counted as alive, because a broker repeated its heartbeat
     check_restore(1390);  // the simulation looked for the cluster's id in an empty table
+    // It wrote before a node that had been full had joined again.
+    check_restore(199967166000298);
   }
 }
