@@ -24,6 +24,10 @@ FAILED_LOGS = "build/test-logs/failed"
 CODE = ("CMake*", "deploy/cmake/*", "actors/*", "broker/*", "cli/*", "messages/*", "tests/*",
         "!*.md", "!*.py", "!*.sh", "!tests/console/*", "!tests/mutants/*", "!tests/released/*")
 SIMULATED_CODE = (*CODE, "!cli/*", "!actors/gateway/*", "!*_test.cc")
+# The folders of tests/sim/ that only some kinds of simulation run.
+USERS_OF_FOLDER = {"archive": ("archive", "codes"), "foresight": ("foresight",),
+                   "everything": ("everything", "vault", "foresight"), "group": ("group",),
+                   "growth": ("growth",), "servers": ("servers",)}
 ALL_BUT_PAGES = ("*", "!*.md")
 
 # These unit tests need no real clock. They compute a lot, and the search for uses after return
@@ -79,12 +83,17 @@ def units(step: str, preset: str, slices: int, *flags: str, lane: Lane = UNITS,
                      f"build/{preset}/bin/{program}", *flags), lane, CODE, BUILDS[preset])
 
 
+def code_of(kind: str) -> tuple[str, ...]:
+    unused = (folder for folder, users in USERS_OF_FOLDER.items() if kind not in users)
+    return (*SIMULATED_CODE, *(f"!tests/sim/{folder}/*" for folder in unused))
+
+
 def seeds(step: str, preset: str, kind: str, first: int, last: int) -> Piece:
     # Elsewhere each tenth seed runs twice, and must give the same history.
     once = ("--once",) if preset == "asan" or kind in ("foresight", "growth") else ()
     return Piece(step, f"{kind}-{first}..{last}",
                  (f"build/{preset}/bin/dfs_sim", "--jobs", "1", "--kind", kind, "--seeds",
-                  f"{first}..{last}", *once), BACKGROUND, SIMULATED_CODE, BUILDS[preset])
+                  f"{first}..{last}", *once), BACKGROUND, code_of(kind), BUILDS[preset])
 
 
 def new_seeds(kind: str, backlog: Backlog) -> Iterator[Piece]:
@@ -92,7 +101,7 @@ def new_seeds(kind: str, backlog: Backlog) -> Iterator[Piece]:
     the others take."""
     left = SEED_HOURS * 3600 / len(KINDS)
     known: list[float] = []
-    code = int(backlog.digest_of(SIMULATED_CODE)[:7], 16)
+    code = int(backlog.digest_of(code_of(kind))[:7], 16)
     for first in itertools.count((code + 1) * 10**6, SEEDS_IN_A_PIECE):
         piece = seeds("new-seeds", "release", kind, first, first + SEEDS_IN_A_PIECE - 1)
         yield piece

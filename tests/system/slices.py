@@ -63,6 +63,10 @@ def a_changed_source_makes_its_pieces_run_again(t):
         check_equal(steps_that_remain(tree), steps, f"the steps after {path}")
         os.remove(f"{tree.root}/{path}")
     check_equal(steps_that_remain(tree), set(), "the steps on the former sources")
+    tree.write({"tests/sim/archive/a.cc": ""})
+    check_equal(set(tree.last_lines("--deep", "--only", "deep-seeds", "--list")),
+                {"deep-seeds/archive-11..40", "deep-seeds/codes-11..40"},
+                "the seeds after a change of one simulation")
 
 
 @test

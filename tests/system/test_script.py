@@ -1,10 +1,11 @@
 """What deploy/test.sh and .ci/run install, run and count."""
 import glob
 import os
+import re
 import sys
 
 from stand_in_tree import DEEP, UNITS, Tree
-from support import ROOT, Run, check, check_equal, test
+from support import ROOT, Run, check, check_equal, read_bytes, test
 
 SKIPS = 'echo "SKIP           $name  skipped: needs root"; echo 0 passed, 0 failed, 1 skipped; exit'
 SOME_CANNOT = {
@@ -117,3 +118,21 @@ def the_table_of_folders_names_only_folders_and_tests_that_exist(t):
                 os.environ | {"PYTHONPATH": f"{ROOT}/tests/layers"}).finish().report
     named = [*table, *(f"tests/system/{name}.py" for row in table.values() for name in row.split())]
     check_equal([path for path in named if not glob.glob(path, root_dir=ROOT)], [], "unknown names")
+
+
+@test
+def no_simulation_includes_a_folder_that_its_sources_leave_out(t):
+    kinds = Run([sys.executable, "-c", "import catalog, json, os\n"
+                 f"os.chdir({ROOT!r})\n"
+                 "from sources import Sources\n"
+                 "tree = Sources()\n"
+                 "print(json.dumps({kind: sorted(tree.files(catalog.code_of(kind)))\n"
+                 "                  for kind in [*catalog.KINDS, 'growth']}))"], t.directory,
+                os.environ | {"PYTHONPATH": f"{ROOT}/tests/layers"}).finish().report
+    for kind, files in kinds.items():
+        # The main program includes all kinds, and runs one.
+        texts = (read_bytes(f"{ROOT}/{path}").decode() for path in files
+                 if path.startswith("tests/sim/") and path != "tests/sim/dfs_sim.cc")
+        included = {name for text in texts for name in re.findall('#include "(tests/.*)"', text)}
+        check(included, f"{kind} includes nothing")
+        check_equal(included - set(files), set(), f"what {kind} includes beside its sources")
