@@ -45,11 +45,12 @@ Done Landlord::limit(std::string directory) {
 // The object is empty, so it needs no seal. The heads refuse each write without the key.
 Done Landlord::put_with_customer_key(std::string directory) {
   const size_t slash = directory.rfind('/');
-  PutKey put{{directory.substr(0, slash), directory.substr(slash + 1) + "/sealed"}, "abc"};
+  const std::string path = directory + "/" + kSealedName;
+  PutKey put{{path.substr(0, slash), path.substr(slash + 1)}, "abc"};
   put.stored.emplace_back().path = put.name.path();
   put.key_check.bytes.assign(kKeyCheckBytes, 'k');
   DFS_AWAIT_OK(ask_monitor(client(), put));
-  const SetAttributes open{.path = directory + "/sealed", .set_mode = true, .mode = 0666};
+  const SetAttributes open{.path = path, .set_mode = true, .mode = 0666};
   DFS_AWAIT_OK(client().set_attributes(open));
   stage_.count("tree: an object with a customer's key");
   co_return Result<void>();

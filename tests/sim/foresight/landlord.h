@@ -10,6 +10,7 @@ using everything::Done;
 using everything::Stage;
 
 inline constexpr const char* kVolume = "/top/volume";  // that is mounted
+inline constexpr const char* kSealedName = "sealed";   // the landlord replaces such files
 inline constexpr uint32_t kLocalUsers[] = {0, 1000, 1001};
 
 class Landlord {

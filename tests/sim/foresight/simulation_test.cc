@@ -13,6 +13,12 @@ TEST_SUITE("sim") {
     }
     CHECK(report.findings.files_checked > 0);
   }
+
+  TEST_CASE("an S3 client may replace a file that the mount has moved to its key") {
+    const Report report = foresight::simulate(draw_scenario(112514252000348));
+    for (const std::string& fault : report.findings.faults) FAIL_CHECK(fault);
+    CHECK(report.findings.files_checked > 0);
+  }
 }
 
 }  // namespace dfs::sim::foresight

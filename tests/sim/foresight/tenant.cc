@@ -137,7 +137,8 @@ Done Tenant::fill_and_close(mount::FileHandle& handle, std::optional<std::string
   DFS_AWAIT_OK(kernel_.write(handle, offset, bytes, appends));
   if (random_.chance(0.3)) DFS_AWAIT_OK(change_attributes(ino));
   DFS_AWAIT_OK(handle.close(0));
-  if (before) closed_[ino] = before->replace(offset, bytes.size(), bytes);
+  if (before && !given_up_.contains(ino))
+    closed_[ino] = before->replace(offset, bytes.size(), bytes);
   co_return Result<void>();
 }
 
@@ -194,6 +195,10 @@ Done Tenant::move(ListEntry entry) {
     if (victim.info.ino == entry.info.ino) co_return Result<void>();
     target.path = "/" + victim.name;
     if (victim.info.links == 1) closed_.erase(victim.info.ino);
+    if (victim.name == kSealedName) {
+      closed_.erase(entry.info.ino);
+      given_up_.insert(entry.info.ino);
+    }
   }
   co_return DFS_AWAIT(system_.move(who_, {{directory_, "/" + entry.name}, target, who_.as}));
 }

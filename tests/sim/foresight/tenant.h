@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "tests/sim/foresight/landlord.h"
 #include "tests/sim/mounts/page_cache.h"
@@ -43,6 +44,7 @@ class Tenant {
   Ino former_directory_ = 0;  // and before
   uint64_t names_ = 0;
   std::map<Ino, std::string> closed_;
+  std::set<Ino> given_up_;  // the landlord may replace their content
 };
 
 }  // namespace dfs::sim::foresight
