@@ -60,7 +60,10 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, In
     const bool has_outdated_name =
         found && found->info.type == FileType::file &&
         std::ranges::count(outdated, found->info.ino, &CachedName::ino) > 0;
-    if (is_special || has_outdated_name) call = SystemCall::other;
+    // In link("f", "f") only the place of the look-up is unknown, and the call is no rename.
+    SystemCall whole = SystemCall::other;
+    if (has_outdated_name) whole = DFS_AWAIT(common_.kernel.call_of(pid));
+    if (is_special || whole == SystemCall::unknown) call = SystemCall::other;
   }
   // The kernel does not repeat mkdir(2) and its relatives if their last look-up fails. So that
   // look-up finds nothing, and the request to make the name gets the ESTALE.

@@ -165,6 +165,19 @@ def mounted_calls_that_the_kernel_prepares_from_old_names_act_on_the_new_ones(t)
 
 
 @test
+def mounted_links_find_the_name_that_another_machine_has_just_replaced(t):
+    here, there = two_mounts(t)
+    for top, source in (("a", "d/f"), ("b", "d/./f"), ("c", "other")):
+        there.run(f"mkdir -p {top}/d; cd {top}; echo new > next; echo old > d/f; touch other")
+        name = there / f"{top}/d/f"
+        with opened(there / f"{top}/next"), opened(name):
+            os.rename(here / f"{top}/next", here / f"{top}/d/f")
+            with fails_with(errno.EEXIST):
+                os.link(there / f"{top}/{source}", name)
+        check_equal(read_bytes(name), b"new\n", f"after a link of {source}")
+
+
+@test
 def mounted_renames_move_a_directory_that_another_machine_has_just_moved(t):
     here, there = two_mounts(t)
     for target in ("y", "e/y"):  # the rename holds the lock of the former directory, or does not
