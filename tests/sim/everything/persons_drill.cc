@@ -52,6 +52,16 @@ Done judge_holder(Client& client) {
   co_return Error{Code::corrupt, "a namesake has the policy or the username of a holder"};
 }
 
+// A restore may lose the changes of the last seconds.
+Done await_archive(Client& client) {
+  DFS_AWAIT_VALUE(const ClusterStatus before, client.status());
+  while (true) {
+    DFS_AWAIT_VALUE(const ClusterStatus now, client.status());
+    if (now.archive.index >= before.applied) co_return Result<void>();
+    DFS_AWAIT(sleep(client.bus(), std::chrono::milliseconds(200)));
+  }
+}
+
 }  // namespace
 
 Done prepare_persons(Stage& stage) {
@@ -72,6 +82,7 @@ Done prepare_persons(Stage& stage) {
   DFS_AWAIT_OK(ask_within(client, link, Duration::zero()));
   DFS_AWAIT_OK(ask_monitor(client, linked_visit()));
   DFS_AWAIT_OK(client.remove(kLinkedPath, false));
+  if (!stage.scenario.rescues.empty()) DFS_AWAIT_OK(await_archive(client));
   co_return Result<void>();
 }
 
