@@ -45,11 +45,15 @@ Done expect_fresh_archive(Client& client) {
   co_return Error{Code::busy, "the archive is old: " + to_json(status.archive)};
 }
 
+bool has_work(const TaskView& task) {
+  const bool rests = task.kind == "reclaim" && task.state == TaskState::waiting;
+  return task.state != TaskState::done && !rests && task.kind != "scrub";
+}
+
 Done expect_no_work(Client& client) {
   DFS_AWAIT_VALUE(const TaskList list, client.tasks());
   for (const TaskView& task : list.tasks) {
-    const bool rests = task.kind == "reclaim" && task.state == TaskState::waiting;
-    if (task.state == TaskState::done || rests || task.kind == "scrub") continue;
+    if (!has_work(task)) continue;
     co_return Error{Code::busy, "a task has unfinished work: " + to_json(task)};
   }
   DFS_AWAIT_VALUE(const MoveList moves, ask_monitor(client, ListMoves{}));
@@ -60,6 +64,29 @@ Done expect_no_work(Client& client) {
   DFS_AWAIT_VALUE(const Packing packing, ask_monitor(client, GetPacking{}));
   if (packing.waiting == 0 && packing.to_rewrite == 0) co_return Result<void>();
   co_return Error{Code::busy, "the packer has work: " + to_json(packing)};
+}
+
+// A node is full although nothing is left to free, and no job but the move has work.
+Task<Result<bool>> only_the_move_lacks_room(Client& client) {
+  DFS_AWAIT_VALUE(const TaskList list, client.tasks());
+  DFS_AWAIT_VALUE(const Packing packing, ask_monitor(client, GetPacking{}));
+  DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
+  const auto is_other_work = [](const TaskView& task) {
+    return has_work(task) && task.kind != "move";
+  };
+  const auto is_full = [](const NodeStatus& node) { return !node.heartbeat.accepts_writes; };
+  co_return std::ranges::none_of(list.tasks, is_other_work) && packing.to_rewrite == 0 &&
+      status.content.dead == 0 && std::ranges::any_of(status.nodes, is_full);
+}
+
+Done await_no_work(Stage& stage) {
+  DFS_AWAIT_OK(eventually(stage, [&] { return expect_no_work(stage.client()); }));
+  DFS_AWAIT_VALUE(const MoveList moves, ask_monitor(stage.client(), ListMoves{}));
+  for (const MoveOrder& order : moves.orders) {
+    stage.count(order.state == MoveState::done ? "jobs: an order is done"
+                                               : "jobs: an order is aborted");
+  }
+  co_return Result<void>();
 }
 
 Done remove_everything(Stage& stage) {
@@ -144,14 +171,18 @@ Done thin_out_full_cluster(Stage& stage) {
   co_return DFS_AWAIT(forget_all_history(stage));
 }
 
-Done await_end_of_jobs(Stage& stage) {
-  DFS_AWAIT_OK(eventually(stage, [&] { return expect_no_work(stage.client()); }));
-  DFS_AWAIT_VALUE(const MoveList moves, ask_monitor(stage.client(), ListMoves{}));
-  for (const MoveOrder& order : moves.orders) {
-    stage.count(order.state == MoveState::done ? "jobs: an order is done"
-                                               : "jobs: an order is aborted");
+// The files of the users can fill a node without the ballast. Then a move rightly waits.
+bool await_end_of_jobs(Stage& stage) {
+  const Result<void> ended = stage.await(await_no_work(stage));
+  if (ended) return stage.findings.good();
+  const Result<bool> lacks_room = stage.await(only_the_move_lacks_room(stage.client()));
+  if (!stage.scenario.nearly_full || !lacks_room || !*lacks_room) {
+    stage.findings.fault("the jobs do not end: " + ended.error().describe());
+    return false;
   }
-  co_return Result<void>();
+  stage.count("endings: a move waits for larger disks");
+  stage.enlarge_disks(stage.options.capacity_bytes);
+  return stage.must("ending the jobs on larger disks", await_no_work(stage));
 }
 
 // A rule may add a delete marker meanwhile.

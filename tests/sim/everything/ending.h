@@ -9,8 +9,9 @@ namespace dfs::sim::everything {
 Done release_tasks(Stage& stage);
 // Fills the cluster with small files, and removes nine of ten. Then a large file must fit.
 Done thin_out_full_cluster(Stage& stage);
-// No task has unfinished work, no move is open, and nothing waits for the packer.
-Done await_end_of_jobs(Stage& stage);
+// No task has unfinished work, no move is open, and nothing waits for the packer. It returns
+// whether the run may go on.
+bool await_end_of_jobs(Stage& stage);
 // Removes all files, versions, snapshots and history. Then the nodes must free all blocks.
 Done empty_cluster(Stage& stage);
 

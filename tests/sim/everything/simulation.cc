@@ -272,7 +272,7 @@ class Run {
     drill_->start_all_machines();
     let_users_work(seconds(1));
     // New files may have taken the room of content that is still in the vault.
-    if (stage_.scenario.nearly_full) drill_->enlarge_disks(stage_.options.capacity_bytes);
+    if (stage_.scenario.nearly_full) stage_.enlarge_disks(stage_.options.capacity_bytes);
     return end_users() && check_promises() && stage_.must("resuming", release_tasks(stage_)) &&
            drill_->await_home() && settle_heads() && check_counts() && note_safe_point();
   }
@@ -309,8 +309,8 @@ class Run {
     }
     if (drill_ && !stage_.must("bringing the folders back", folders_.judge())) return false;
     if (!stage_.must("trying the factor and the link", judge_persons(stage_))) return false;
-    return stage_.must("waiting for the end of the jobs", await_end_of_jobs(stage_)) &&
-           check_promises() && check_counts() && try_health() && harm_bucket() && lose_blocks() &&
+    return await_end_of_jobs(stage_) && check_promises() && check_counts() && try_health() &&
+           harm_bucket() && lose_blocks() &&
            stage_.must("freeing all space", empty_cluster(stage_)) && is_healthy() &&
            (drill_ || has_no_finding(stage_)) && harm_time() && rebuild();
   }
@@ -329,7 +329,7 @@ class Run {
     if (!drill_ || !stage_.scenario.vault->settings.history) return true;
     forget_era();
     era_ = nullptr;
-    if (stage_.scenario.nearly_full) drill_->enlarge_disks(stage_.options.capacity_bytes);
+    if (stage_.scenario.nearly_full) stage_.enlarge_disks(stage_.options.capacity_bytes);
     return VaultOrdeal(stage_, bucket_, *drill_).lose_blocks() && check_promises() &&
            check_counts();
   }

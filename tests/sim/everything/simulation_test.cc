@@ -110,8 +110,10 @@ TEST_SUITE("sim") {
     check_scenario(draw_scenario(577));   // the simulation did not resume a stopped rebalance
     check_scenario(draw_scenario(785));   // the watch took a surplus copy for a moved one
     check_scenario(draw_scenario(1841));  // a slot that had moved to a dead node waited for it
-    check_scenario(draw_vault_scenario(1832));  // the watch judged a deletion by another block
-    check_scenario(draw_vault_scenario(1855));  // two attempts gave a block different headers
+    check_scenario(draw_scenario(222566664000388));  // the archive still lacked the drilled users
+    check_scenario(draw_scenario(222566664000503));  // the users' files left a move no room
+    check_scenario(draw_vault_scenario(1832));       // the watch judged a deletion by another block
+    check_scenario(draw_vault_scenario(1855));       // two attempts gave a block different headers
   }
 
   TEST_CASE("with everything on, a seed gives the same history each time") {

@@ -40,6 +40,15 @@ struct Stage {
   // It shows in the output of --verbose.
   void tell(const std::string& who, const std::string& what) { world.trace("user", who, 0, what); }
 
+  // Each node restarts with so many more bytes.
+  void enlarge_disks(uint64_t bytes) {
+    cluster.added_bytes += bytes;
+    for (Process* node : cluster.storages()) {
+      if (node->running()) node->kill(Crash::process);
+    }
+    cluster.start_all();
+  }
+
   // Runs a flow of client() to its end.
   template <class T>
   Result<T> await(Task<Result<T>> flow) {

@@ -152,14 +152,6 @@ void VaultDrill::start_all_machines() {
   stage_.cluster.start_all();
 }
 
-void VaultDrill::enlarge_disks(uint64_t bytes) {
-  stage_.cluster.added_bytes += bytes;
-  for (Process* node : stage_.cluster.storages()) {
-    if (node->running()) node->kill(Crash::process);
-  }
-  stage_.cluster.start_all();
-}
-
 bool VaultDrill::await_home() {
   return await_status("bringing the content home", [](const ClusterStatus& now) {
     const auto is_stand_in = [](const PoolView& pool) {

@@ -29,7 +29,6 @@ class VaultDrill {
   Result<int64_t> restore(const std::string& cluster, size_t nodes, int64_t until_ms = INT64_MAX,
                           bool rehearses = false);
   void start_all_machines();
-  void enlarge_disks(uint64_t bytes);  // of each node
   // Waits until the nodes have all content, in pools of the former shapes.
   bool await_home();
 

@@ -202,7 +202,7 @@ TEST_SUITE("sim") {
     REQUIRE_FALSE(last);
     CHECK(last.error().text.find("add disks") != std::string::npos);
 
-    heir.drill.enlarge_disks(kFiles * kFileBytes);
+    heir.stage.enlarge_disks(kFiles * kFileBytes);
     heir.stage.world.run_for(30s);
     CHECK(heir.status().vault.away_objects == 0);
     for (uint64_t i = 0; i < kFiles; ++i)
