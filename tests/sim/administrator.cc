@@ -69,6 +69,7 @@ Task<void> Administrator::drain(Process* storage, NodeId node) {
     co_await pausing;
     // The removal wipes the disk. Like any harm, it must leave a good copy of each block.
     if (!to_remove || !copies_.may_lose(*storage)) continue;
+    copies_.set_doomed(storage);  // the request may arrive late, and its answer may be lost
     Task<bool> trying = try_remove(node);
     removed = co_await trying;
   }
@@ -76,6 +77,7 @@ Task<void> Administrator::drain(Process* storage, NodeId node) {
     Task<void> undraining = undrain(node);
     co_await undraining;
   }
+  copies_.set_doomed(nullptr);
   changing_ = false;
 }
 

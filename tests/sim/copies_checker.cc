@@ -212,8 +212,9 @@ size_t CopiesChecker::slots_with(const BlockKey& key, const Process* without) co
   const GroupId first = key.group - records_.slot(key.group);
   for (GroupId group = first; group < first + records_.redundancy(first).code().slots(); ++group) {
     for (const Node& node : nodes_) {
+      if (node.process == without || node.process == doomed_) continue;
       const auto found = node.blocks.find({key.object, key.index, group});
-      if (node.process == without || found == node.blocks.end() || found->second.row.bad) continue;
+      if (found == node.blocks.end() || found->second.row.bad) continue;
       if (!harmed_.contains(place_of(found->second))) slots.insert(group);
     }
   }

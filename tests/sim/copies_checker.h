@@ -47,6 +47,8 @@ class CopiesChecker {
   bool may_lose(const Process& node, std::optional<size_t> directory = std::nullopt) const;
   std::vector<Copy> copies_of(const Process& node) const;
   void harmed(const Copy& copy);
+  // The disk of this node may be wiped at any moment, so its copies excuse no harm. Null: no node.
+  void set_doomed(const Process* node) { doomed_ = node; }
   uint64_t copies_harmed() const { return copies_harmed_; }
   uint64_t copies_deleted() const { return copies_deleted_; }    // by the nodes
   uint64_t holders_dropped() const { return holders_dropped_; }  // out of groups with content
@@ -108,6 +110,7 @@ class CopiesChecker {
   Findings& findings_;
   Records records_;
   std::vector<Node> nodes_;
+  const Process* doomed_ = nullptr;
   std::set<Place> harmed_;
   std::map<BlockKey, std::vector<Duration>> lost_;  // when a copy of it was found or made lost
   uint64_t copies_harmed_ = 0;

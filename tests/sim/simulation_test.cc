@@ -98,6 +98,8 @@ TEST_SUITE("sim") {
     check_seed(1562, draw_mount_options);  // a fill took a damaged block for a deleted one
     check_seed(291, draw_bucket_options);  // a batch that outlasted its period ended all expiry
     check_seed(346, draw_mount_options);   // a block with a damaged header still counted as good
+    // A harm counted on a copy whose node the operator was removing.
+    check_seed(101093631001505, draw_bucket_options);
     // A moved shard with a damaged header stayed for ever.
     check_seed(875, [](uint64_t seed) { return with_code(draw_options(seed)); });
   }
