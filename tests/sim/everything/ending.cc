@@ -66,17 +66,21 @@ Done expect_no_work(Client& client) {
   co_return Error{Code::busy, "the packer has work: " + to_json(packing)};
 }
 
-// A node is full although nothing is left to free, and no job but the move has work.
+bool is_move_without_room(const TaskView& task) {
+  const auto says = [&task](const char* text) {
+    return task.trouble.find(text) != task.trouble.npos;
+  };
+  return task.kind == "move" && (says(" is full") || says(" lacks space"));
+}
+
+// Nothing is left to free, and no other job has work.
 Task<Result<bool>> only_the_move_lacks_room(Client& client) {
   DFS_AWAIT_VALUE(const TaskList list, client.tasks());
   DFS_AWAIT_VALUE(const Packing packing, ask_monitor(client, GetPacking{}));
   DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
-  const auto is_other_work = [](const TaskView& task) {
-    return has_work(task) && task.kind != "move";
-  };
-  const auto is_full = [](const NodeStatus& node) { return !node.heartbeat.accepts_writes; };
-  co_return std::ranges::none_of(list.tasks, is_other_work) && packing.to_rewrite == 0 &&
-      status.content.dead == 0 && std::ranges::any_of(status.nodes, is_full);
+  co_return std::ranges::count_if(list.tasks, has_work) == 1 &&
+      std::ranges::any_of(list.tasks, is_move_without_room) && packing.to_rewrite == 0 &&
+      status.content.dead == 0;
 }
 
 Done await_no_work(Stage& stage) {

@@ -112,6 +112,7 @@ TEST_SUITE("sim") {
     check_scenario(draw_scenario(1841));  // a slot that had moved to a dead node waited for it
     check_scenario(draw_scenario(222566664000388));  // the archive still lacked the drilled users
     check_scenario(draw_scenario(222566664000503));  // the users' files left a move no room
+    check_scenario(draw_scenario(110068957000301));  // the same on the disks of one class
     check_scenario(draw_vault_scenario(1832));       // the watch judged a deletion by another block
     check_scenario(draw_vault_scenario(1855));       // two attempts gave a block different headers
   }
