@@ -100,6 +100,8 @@ TEST_SUITE("sim") {
     check_seed(346, draw_mount_options);   // a block with a damaged header still counted as good
     // A harm counted on a copy whose node the operator was removing.
     check_seed(101093631001505, draw_bucket_options);
+    // Each request for a header took a job on each disk, and three fills crowded the pool.
+    check_seed(204696620001842, draw_bucket_options);
     // A moved shard with a damaged header stayed for ever.
     check_seed(875, [](uint64_t seed) { return with_code(draw_options(seed)); });
   }

@@ -1,5 +1,6 @@
 // Reading blocks and listing them.
 #include <algorithm>
+#include <functional>
 
 #include "actors/storage/blocks/block_store.h"
 
@@ -147,6 +148,8 @@ void BlockStore::headers(const std::vector<BlockKey>& keys, std::function<void(H
     const auto row = find_block(index_, keys[i]);
     if (row && *row && !removing_.contains(keys[i])) (*jobs)[i] = read_job(keys[i], **row);
   }
+  // A node asks each of its disks. One without these blocks must not delay the answer.
+  if (std::ranges::all_of(*jobs, std::logical_not())) return done(std::move(*found));
   const auto damage = std::make_shared<std::map<size_t, Error>>();
   const Result<void> queued = try_run(
       [found, jobs, damage, &disk = disk_] {

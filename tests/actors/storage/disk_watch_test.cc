@@ -115,6 +115,21 @@ TEST_SUITE("storage") {
     CHECK(node.put({1, 0, 5}, "bytes"));
   }
 
+  TEST_CASE("hang: the header of a block waits only for the disk that has it") {
+    storage::VolumesFixture node;
+    REQUIRE(node.start());
+    REQUIRE(node.put({1, 0, 5}, "bytes"));
+    node.bus->run_mode = FakeBus::RunMode::queued;
+    storage::Volumes::Headers found;
+    node.volumes->headers({{1, 0, 5}, {2, 0, 5}}, [&](auto all) { found = std::move(all); });
+    REQUIRE(node.bus->jobs.size() == 1);
+    node.bus->run_job();
+    node.bus->advance(Duration::zero());
+    REQUIRE(found.size() == 2);
+    CHECK(found[0]);
+    CHECK_FALSE(found[1]);
+  }
+
   TEST_CASE("hang: a disk takes no more workers than it was given") {
     FakeBus bus;
     sim::SimDisk disk;
