@@ -66,21 +66,22 @@ Done expect_no_work(Client& client) {
   co_return Error{Code::busy, "the packer has work: " + to_json(packing)};
 }
 
-bool is_move_without_room(const TaskView& task) {
+bool copies_without_room(const TaskView& task) {
   const auto says = [&task](const char* text) {
     return task.trouble.find(text) != task.trouble.npos;
   };
-  return task.kind == "move" && (says(" is full") || says(" lacks space"));
+  if (task.kind == "move") return says(" is full") || says(" lacks space");
+  return (task.kind == "rebalance" || task.kind == "repair") && says(" lacks room");
 }
 
 // Nothing is left to free, and no other job has work.
-Task<Result<bool>> only_the_move_lacks_room(Client& client) {
-  DFS_AWAIT_VALUE(const TaskList list, client.tasks());
+Task<Result<bool>> only_copies_lack_room(Client& client) {
+  DFS_AWAIT_VALUE(TaskList list, client.tasks());
   DFS_AWAIT_VALUE(const Packing packing, ask_monitor(client, GetPacking{}));
   DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
-  co_return std::ranges::count_if(list.tasks, has_work) == 1 &&
-      std::ranges::any_of(list.tasks, is_move_without_room) && packing.to_rewrite == 0 &&
-      status.content.dead == 0;
+  const size_t waiting = std::erase_if(list.tasks, copies_without_room);
+  co_return waiting > 0 && std::ranges::none_of(list.tasks, has_work) && packing.to_rewrite == 0 &&
+      status.content.dead_bytes == 0;
 }
 
 Done await_no_work(Stage& stage) {
@@ -175,16 +176,17 @@ Done thin_out_full_cluster(Stage& stage) {
   co_return DFS_AWAIT(forget_all_history(stage));
 }
 
-// The files of the users can fill a node without the ballast. Then a move rightly waits.
+// The files of the users can fill a node without the ballast. Then a move, a rebalance or a
+// repair rightly waits.
 bool await_end_of_jobs(Stage& stage) {
   const Result<void> ended = stage.await(await_no_work(stage));
   if (ended) return stage.findings.good();
-  const Result<bool> lacks_room = stage.await(only_the_move_lacks_room(stage.client()));
+  const Result<bool> lacks_room = stage.await(only_copies_lack_room(stage.client()));
   if (!stage.scenario.nearly_full || !lacks_room || !*lacks_room) {
     stage.findings.fault("the jobs do not end: " + ended.error().describe());
     return false;
   }
-  stage.count("endings: a move waits for larger disks");
+  stage.count("endings: a job waits for larger disks");
   stage.enlarge_disks(stage.options.capacity_bytes);
   return stage.must("ending the jobs on larger disks", await_no_work(stage));
 }
