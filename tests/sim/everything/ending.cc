@@ -7,6 +7,7 @@
 #include "messages/doors/packs.h"
 #include "tests/sim/everything/disaster.h"
 #include "tests/sim/everything/set_up.h"
+#include "tests/sim/sim_bus.h"
 
 namespace dfs::sim::everything {
 
@@ -74,12 +75,50 @@ bool copies_without_room(const TaskView& task) {
   return (task.kind == "rebalance" || task.kind == "repair") && says(" lacks room");
 }
 
+// It counts the blocks themselves, and not what the node reports. A job stops before the disk is
+// full: it leaves room for users, and its next block may be large.
+bool has_full_disk(const Stage& stage, Process& node) {
+  constexpr uint64_t kMarginPercent = 20;
+  const uint64_t size = (stage.options.capacity_bytes + stage.cluster.added_bytes) / node.tables();
+  for (size_t i = 0; i < node.tables(); ++i) {
+    uint64_t bytes = 0;
+    const auto add = [&bytes](const storage::BlockKey&, const storage::BlockRow& row) {
+      bytes += row.bytes();
+      return true;
+    };
+    if (!storage::scan_blocks(node.table(i), {}, add)) return false;
+    if (100 * bytes / size + kMarginPercent >= stage.options.full_percent) return true;
+  }
+  return false;
+}
+
+// The trouble of a move lists all nodes with their states.
+bool blames(const TaskView& task, Process& node) {
+  if (!node.running()) return false;
+  const std::string state = task.kind == "move" ? " at " + node.settings().listen + " is full" : "";
+  return task.trouble.find(node.bus().address() + state) != task.trouble.npos;
+}
+
+// Each node that the task blames must have a full disk. If it blames none, one node must.
+bool disks_confirm(const Stage& stage, const TaskView& task) {
+  bool has_full_node = false;
+  for (Process* node : stage.cluster.storages()) {
+    const bool is_full = has_full_disk(stage, *node);
+    if (!is_full && blames(task, *node)) return false;
+    has_full_node = has_full_node || is_full;
+  }
+  return has_full_node;
+}
+
 // Nothing is left to free, and no other job has work.
-Task<Result<bool>> only_copies_lack_room(Client& client) {
+Task<Result<bool>> only_copies_lack_room(Stage& stage) {
+  Client& client = stage.client();
   DFS_AWAIT_VALUE(TaskList list, client.tasks());
   DFS_AWAIT_VALUE(const Packing packing, ask_monitor(client, GetPacking{}));
   DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
-  const size_t waiting = std::erase_if(list.tasks, copies_without_room);
+  const size_t waiting = std::erase_if(list.tasks, [&stage](const TaskView& task) {
+    return copies_without_room(task) && disks_confirm(stage, task);
+  });
   co_return waiting > 0 && std::ranges::none_of(list.tasks, has_work) && packing.to_rewrite == 0 &&
       status.content.dead_bytes == 0;
 }
@@ -181,7 +220,7 @@ Done thin_out_full_cluster(Stage& stage) {
 bool await_end_of_jobs(Stage& stage) {
   const Result<void> ended = stage.await(await_no_work(stage));
   if (ended) return stage.findings.good();
-  const Result<bool> lacks_room = stage.await(only_copies_lack_room(stage.client()));
+  const Result<bool> lacks_room = stage.await(only_copies_lack_room(stage));
   if (!stage.scenario.nearly_full || !lacks_room || !*lacks_room) {
     stage.findings.fault("the jobs do not end: " + ended.error().describe());
     return false;
