@@ -194,13 +194,22 @@ class LossOfHeads {
     world_.run_for(seconds(3));
   }
 
+  // The archive may name a node that was removed, and whose machine is a new node now.
+  static bool all_have_room(const std::vector<NodeStatus>& nodes) {
+    return std::ranges::all_of(nodes, [&nodes](const NodeStatus& node) {
+      const auto succeeds = [&node](const NodeStatus& other) {
+        return other.view.node > node.view.node && other.view.endpoint == node.view.endpoint;
+      };
+      return node.heartbeat.accepts_writes || std::ranges::any_of(nodes, succeeds);
+    });
+  }
+
   // The heads go by the last heartbeat, and a broker repeats one from when the disk was full. The
   // node corrects that when it has joined again.
   bool await_room() {
-    const auto has_room = [](const NodeStatus& node) { return node.heartbeat.accepts_writes; };
     for (const Duration end = world_.now() + seconds(5); world_.now() < end;) {
       const Result<ClusterStatus> status = await(client().status());
-      if (status && std::ranges::all_of(status->nodes, has_room)) return true;
+      if (status && all_have_room(status->nodes)) return true;
       world_.run_for(milliseconds(100));
     }
     return expect(false, "the restored heads take a node for full, although it has room");
