@@ -110,6 +110,24 @@ void Archiver::when_archived(std::function<void(Result<void>)> go) {
   timer_ = bus_.after(Duration::zero(), [this] { tick(); });
 }
 
+Result<void> Archiver::check_can_spare(NodeId node) {
+  appoint();
+  bool may_catch_up = false;
+  for (const auto& [other, keeper] : keepers_) {
+    if (other == node) continue;
+    if (keeper.works() && keeper.index() >= released_) return {};
+    const Instant fails_since = keeper.fails_since().value_or(bus_.now());
+    may_catch_up = may_catch_up || bus_.now() - fails_since <= duty_.settings.patience;
+  }
+  if (!may_catch_up) return {};
+  const std::string name = "storage/" + std::to_string(node);
+  return Error{Code::busy,
+               name + " cannot be removed yet: no other node has a current archive of the heads; " +
+                   "try again in a minute",
+               {},
+               500};
+}
+
 bool Archiver::has_everywhere(LogIndex index) const {
   bool any = false;
   for (const auto& [node, keeper] : keepers_) {
@@ -128,6 +146,7 @@ void Archiver::release() {
     if (!may && bus_.now() < waiting_.front().until) return;
     const Waiter waiter = std::move(waiting_.front());
     waiting_.pop_front();
+    if (may) released_ = waiter.index;
     waiter.go(may ? Result<void>() : not_archived());
   }
 }

@@ -24,6 +24,10 @@ class Archiver {
   // The rule for deletions. Calls `go` when each working copy has the entries that are applied now,
   // or when the archive is older than the patience. Error: `busy`.
   void when_archived(std::function<void(Result<void>)> go);
+  // The rule for the removal of a node, whose copy may be the only current one. Another copy must
+  // have the reason for each deletion, unless all others have failed for the patience. Error:
+  // `busy`.
+  Result<void> check_can_spare(NodeId node);
 
   ArchiveStatus status() const;
   std::string ailment() const;  // for the health of the cluster; empty: none
@@ -52,8 +56,9 @@ class Archiver {
   Calls& calls_;
   const ClusterMap& map_;
   Duty duty_;
-  Instant current_at_;  // of the best copy
-  size_t wanted_ = 0;   // copies
+  Instant current_at_;     // of the best copy
+  size_t wanted_ = 0;      // copies
+  LogIndex released_ = 0;  // nodes may have deleted blocks for the entries up to this one
   std::map<NodeId, Instant> avoided_until_;
   std::set<NodeId> holders_;
   std::deque<Waiter> waiting_;

@@ -50,9 +50,8 @@ void Administration::on(const Envelope& envelope, const ChangeNode& request) {
     return head_.service.answer_with(envelope, try_removal(rows, request.node));
   }
   if (request.action == NodeAction::remove && !request.accept_loss) {
-    const Result<void> undamaged =
-        check_others_undamaged(head_.cluster, head_.members, request.node);
-    if (!undamaged) return head_.service.refuse(envelope, undamaged.error());
+    const Result<void> redundant = check_is_redundant(request.node);
+    if (!redundant) return head_.service.refuse(envelope, redundant.error());
   }
   SetStanding change;
   change.node = request.node;
@@ -70,6 +69,12 @@ void Administration::on(const Envelope& envelope, const ChangeNode& request) {
         if (!error) return head_.service.answer(origin, outcome);
         head_.service.refuse(origin, with_advice(error->to_error(), node));
       });
+}
+
+// The log entry checks the groups. Only the leader knows the heartbeats and the archive.
+Result<void> Administration::check_is_redundant(NodeId node) {
+  DFS_CHECK(check_others_undamaged(head_.cluster, head_.members, node));
+  return reign_->archiving ? reign_->archiving->check_can_spare(node) : Result<void>();
 }
 
 // The advice needs the heartbeats, which the log does not have. It replaces that of the log entry.

@@ -20,6 +20,7 @@ class Administration {
   Result<TaskList> list_tasks(Rows& rows, const ListTasks& request, const Requester& who) const;
 
  private:
+  Result<void> check_is_redundant(NodeId node);
   Error with_advice(Error refusal, NodeId number);
 
   const Leadership& head_;

@@ -149,6 +149,7 @@ set_tests_properties(sim PROPERTIES LABELS sim)
 dfs_test_suite(sim
   simulation_test.cc
   world_test.cc
+  archive/removal_test.cc
   growth/simulation_test.cc
   mounts/idle_test.cc
   LIBS dfs_simulation)

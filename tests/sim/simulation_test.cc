@@ -111,5 +111,7 @@ TEST_SUITE("sim") {
     check_restore(1390);  // the simulation looked for the cluster's id in an empty table
     // It wrote before a node that had been full had joined again.
     check_restore(199967166000298);
+    check_restore(118229891000344);  // a removal took the only current archive away
+    check_restore(118229891000787);  // the simulation waited for room on a removed node
   }
 }

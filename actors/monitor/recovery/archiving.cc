@@ -100,6 +100,12 @@ void Archiving::when_deletable(std::function<void(Result<void>)> go) {
   archiver_ ? archiver_->when_archived(std::move(go)) : go({});
 }
 
+// A node that is down has no current copy, so its removal does not wait.
+Result<void> Archiving::check_can_spare(NodeId node) {
+  if (!archiver_ || !world_.cluster.is_up(node)) return {};
+  return archiver_->check_can_spare(node);
+}
+
 Result<Answer<ReadBackup>> Archiving::read_backup(const ReadBackup& request) {
   return backups_.read(request, world_.cluster.incarnation());
 }

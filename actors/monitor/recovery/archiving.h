@@ -41,6 +41,8 @@ class Archiving {
 
   // Calls `go` when a node may delete blocks for a reason that the table has now.
   void when_deletable(std::function<void(Result<void>)> go);
+  // Whether the archive allows the removal of that node now.
+  Result<void> check_can_spare(NodeId node);
   Result<Answer<ReadBackup>> read_backup(const ReadBackup& request);
   Result<ArchiveCheck> check(const CheckArchive& request);
 
