@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks files that are newer than the first release: scripts with shellcheck, Python with flake8,
 # and with mypy unless it is a test, JavaScript with eslint, C++ with clang-format. Older files stay
-# as they are.
+# as they are. The patch of each mutant must fit the code.
 #
 #   lint.sh             ends with "N passed, N failed", of files
 #   lint.sh --code      C++ with clang-tidy instead, after a build with the preset release
@@ -78,6 +78,9 @@ if [[ -x $eslint ]]; then
 else
   echo "SKIP JavaScript  skipped: there is no eslint; tests/console/run.sh --install brings it"
 fi
+for file in tests/mutants/*.patch; do
+  chosen=("$file") && check patch -p1 --dry-run --force --input
+done
 
 echo "$passed passed, $failed failed"
 [[ $failed == 0 ]]
