@@ -121,6 +121,7 @@ void Raft::become_leader(Time now) {
   lease_allowed_ = true;
   transfer_to_ = 0;
   members_changed(now);
+  time_.begin_to_lead(time_ms_);
   time_.reckon(now, quorum_);
   // What earlier leaders left is committed together with an entry of this term (5.4.2).
   LogEntry entry;

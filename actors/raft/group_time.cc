@@ -59,6 +59,10 @@ void GroupTime::told(Time now, int64_t time_ms) {
   set_time(now, leaders_->ahead_ms());
 }
 
+void GroupTime::begin_to_lead(int64_t log_ms) {
+  if (!time_) log_ms_ = log_ms;
+}
+
 void GroupTime::set_time(Time now, int64_t ahead) {
   const bool starts = !time_;
   const int64_t before = time_.value_or(log_ms_ - in_ms(now));

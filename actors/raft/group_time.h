@@ -44,6 +44,8 @@ class GroupTime {
   void clock_of(MemberId member, Time now, int64_t clock_ms);  // 0: it tells none
   void told(Time now, int64_t time_ms);                        // by the leader; 0: it tells none
   void reckon(Time now, const Quorum& quorum);                 // as the leader
+  // A member may get entries, and lead, before a heartbeat has told it the time.
+  void begin_to_lead(int64_t log_ms);
 
   // 0: no clock is known at all. Before a leader is heard it is the member's own clock.
   int64_t at(Time now) const;
@@ -69,7 +71,7 @@ class GroupTime {
   void set_time(Time now, int64_t ahead);
 
   const MemberId self_;
-  const int64_t log_ms_;
+  int64_t log_ms_;
   // All in ms ahead of the Time that this member goes by.
   std::optional<int64_t> own_;
   std::map<MemberId, ClockSight> clocks_;

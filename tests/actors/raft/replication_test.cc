@@ -369,6 +369,9 @@ TEST_SUITE("raft") {
   // behind.
   TEST_CASE("a new leader's entries are not older than those of the leader before") {
     Led group(3);
+    group.core(1).tell_clock(group[1].now, 1000);
+    group.wake(1);  // its heartbeat tells the others this time
+    group.settle();
     group.core(1).tell_clock(group[1].now, 9000);
     const auto proposed = group.propose(1, "late");
     REQUIRE(proposed);

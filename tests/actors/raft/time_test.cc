@@ -93,6 +93,29 @@ TEST_SUITE("raft") {
     }
   }
 
+  TEST_CASE("a leader that got entries but no heartbeat does not follow one clock back") {
+    Clocks group(5);
+    const LogIndex known = group.core(5).log().last();
+    group.crash(5);
+    group.run(30s);
+    const int64_t last_ms = group.logged_ms(1);
+    AppendEntries append;
+    append.from = 1;
+    append.to = 5;
+    append.term = append.prev_term = group.core(1).term();
+    append.prev_index = known;
+    append.entries = group.core(1).log().entries(known + 1, SIZE_MAX).value();
+    for (const MemberId id : {1, 4}) group.crash(id);
+    group[2].wall_ahead_ms = kWallMs - kYearMs;
+    group.start(5);
+    group.receive(append);
+    group.settle();
+    group.elect(5);
+    CHECK(group.logged_ms(5) >= last_ms);
+    group.run(70s);
+    CHECK(near(group.logged_ms(group.leader()), group.right_ms()));
+  }
+
   TEST_CASE("two clocks that are a year ahead by turns do not move the time just after a start") {
     Clocks group(3);
     for (const MemberId id : {1, 2, 3}) group.crash(id);

@@ -47,5 +47,7 @@ TEST_SUITE("sim_group") {
     check_seed(268026232007594);
     check_seed(104755491000879);  // the founder dies before it has written its first entry
     check_seed(212742926005493);  // a needed voter waits for the snapshot of a former leader
+    check_seed(254520823006712);  // a new member led before any heartbeat had told it the time
+    check_seed(254520823010076);  // the same just after the founding
   }
 }
