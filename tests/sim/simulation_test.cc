@@ -102,6 +102,7 @@ TEST_SUITE("sim") {
     check_seed(101093631001505, draw_bucket_options);
     // Each request for a header took a job on each disk, and three fills crowded the pool.
     check_seed(204696620001842, draw_bucket_options);
+    check_seed(117878393000200);  // a full head refused a snapshot, and that counted as a fault
     // A moved shard with a damaged header stayed for ever.
     check_seed(875, [](uint64_t seed) { return with_code(draw_options(seed)); });
   }

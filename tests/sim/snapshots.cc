@@ -30,9 +30,10 @@ Task<void> Snapshots::create(Client* client, const Model* model, bool strict) {
   Taken taken{prefix_ + std::to_string(++names_), model->tree(), model->files()};
   Task<Result<CreateSnapshotReply>> making = client->create_snapshot(taken.name, model->home());
   const Result<CreateSnapshotReply> made = co_await making;
+  const bool heads_are_full = disks_fill_ && made.code() == Code::no_space;
   if (made) {
     taken_.push_back(std::move(taken));
-  } else if (strict || !may_fail(made.code())) {
+  } else if (strict || !(may_fail(made.code()) || heads_are_full)) {
     findings_.fault("snapshot of " + model->home() + ": " + made.error().describe());
   }
 }

@@ -14,8 +14,9 @@ namespace dfs::sim {
 
 class Snapshots {
  public:
-  Snapshots(std::string prefix, Findings& findings)
-      : prefix_(std::move(prefix)), findings_(findings) {}
+  // `disks_fill`: a harm may fill the disks of the heads.
+  Snapshots(std::string prefix, bool disks_fill, Findings& findings)
+      : prefix_(std::move(prefix)), disks_fill_(disks_fill), findings_(findings) {}
 
   // Makes one of what the model holds, reads a file in one, or deletes one. `strict`: it must have
   // its outcome.
@@ -36,6 +37,7 @@ class Snapshots {
   Task<void> remove(Client* client, size_t which, bool strict);
 
   const std::string prefix_;
+  const bool disks_fill_;
   Findings& findings_;
   std::vector<Taken> taken_;
   uint64_t names_ = 0;

@@ -50,7 +50,7 @@ Worker::Worker(Process& process, std::string home, const Options& options, Rando
       shared_(shared),
       findings_(findings),
       model_(std::move(home)),
-      snapshots_(model_.home() + " ", findings) {}
+      snapshots_(model_.home() + " ", options.fill_disks, findings) {}
 
 void Worker::poll() {
   if (busy_ && process_.incarnation() != incarnation_) abandon();
