@@ -16,31 +16,38 @@ using std::chrono::seconds;
 constexpr NodeId kLeaving = 1;
 constexpr NodeId kStaying = 2;
 
-Options with_two_nodes() {
+Options with_two_nodes(uint32_t heads) {
   Options options;
+  options.heads = heads;
   options.storages = 2;
   options.replicas = 1;
   return options;
 }
 
-// The node that stays has no room for the archive, and the other one is being drained.
+enum class Trouble { full, hangs };
+
+// The node that stays cannot write its archive, and the other one is being drained.
 class LastArchive {
  public:
-  LastArchive() : world_(options_.seed), cluster_(world_, options_) {
+  explicit LastArchive(Trouble trouble = Trouble::full, uint32_t heads = 1)
+      : options_(with_two_nodes(heads)), world_(options_.seed), cluster_(world_, options_) {
     cluster_.start_all();
     REQUIRE(Checkers(world_, cluster_, options_, findings_).wait_until_healthy(kPatience));
     world_.run_for(seconds(5));
-    staying().disk().fault = [](SimDisk::Operation operation, const std::string& path) {
-      const bool fails =
-          operation == SimDisk::Operation::write && path.find("/archive/") != path.npos;
-      return fails ? Error{Code::no_space, "the disk is full"} : Result<void>();
-    };
+    trouble == Trouble::full ? fill_archive() : hang_archive();
     REQUIRE(run(client().change_node(kLeaving, NodeAction::drain)));
-    world_.run_for(seconds(10));
+    world_.run_for(seconds(trouble == Trouble::full ? 10 : 25));  // a write fails after 20 s
     REQUIRE(current_copies() == std::vector{kLeaving});
   }
 
-  void make_room() { staying().disk().fault = nullptr; }
+  void mend_disk() {
+    staying().disk().fault = nullptr;
+    staying().release_disk();
+  }
+  void change_leader() {
+    cluster_.leader()->stop();
+    REQUIRE(world_.run_until([&] { return cluster_.leader() != nullptr; }, kPatience));
+  }
   std::vector<NodeId> current_copies() { return run(client().status())->archive.nodes; }
   Result<ChangeNodeReply> remove(Duration wait) {
     return run(remove_drained_node(client(), kLeaving, wait));
@@ -57,6 +64,14 @@ class LastArchive {
     const bool is_it = first.bus().address() == "storage/" + std::to_string(kStaying);
     return is_it ? first : *cluster_.storages().back();
   }
+  void fill_archive() {
+    staying().disk().fault = [](SimDisk::Operation operation, const std::string& path) {
+      const bool fails =
+          operation == SimDisk::Operation::write && path.find("/archive/") != path.npos;
+      return fails ? Error{Code::no_space, "the disk is full"} : Result<void>();
+    };
+  }
+  void hang_archive() { staying().hang_disk(Cluster::storage_directory(0) + "/archive"); }
 
   template <class T>
   Result<T> run(Task<Result<T>> flow) {
@@ -70,24 +85,40 @@ class LastArchive {
     result.emplace(co_await flow);
   }
 
-  const Options options_ = with_two_nodes();
+  const Options options_;
   Findings findings_;
   World world_;
   Cluster cluster_;
 };
+
+void check_waits_for_the_disk(LastArchive& scene) {
+  const Result<ChangeNodeReply> refused = scene.remove(seconds(5));
+  REQUIRE_FALSE(refused);
+  CAPTURE(refused.error().text);
+  CHECK(refused.error().text.find("no other node has a current archive") != std::string::npos);
+  scene.mend_disk();
+  REQUIRE(scene.remove(seconds(15)));
+  CHECK(scene.now() < scene.archive_patience());
+  CHECK(std::ranges::count(scene.current_copies(), kStaying) == 1);
+}
 
 }  // namespace
 
 TEST_SUITE("sim") {
   TEST_CASE("a node is removed only when another one has a current archive") {
     LastArchive scene;
-    const Result<ChangeNodeReply> refused = scene.remove(seconds(5));
-    REQUIRE_FALSE(refused);
-    CHECK(refused.error().text.find("no other node has a current archive") != std::string::npos);
-    scene.make_room();
-    REQUIRE(scene.remove(seconds(15)));
-    CHECK(scene.now() < scene.archive_patience());
-    CHECK(std::ranges::count(scene.current_copies(), kStaying) == 1);
+    check_waits_for_the_disk(scene);
+  }
+
+  TEST_CASE("a removal waits for an archive whose disk hangs") {
+    LastArchive scene(Trouble::hangs);
+    check_waits_for_the_disk(scene);
+  }
+
+  TEST_CASE("a new leader holds the removal of the last current archive back too") {
+    LastArchive scene(Trouble::full, 3);
+    scene.change_leader();
+    check_waits_for_the_disk(scene);
   }
 
   TEST_CASE("an archive that keeps failing delays a removal only for the patience") {
