@@ -111,9 +111,9 @@ Task<bool> Administrator::try_remove(NodeId node) {
 // The machine of a removed node gets an empty disk, and is of use again as a new one.
 void Administrator::renew(NodeId node) {
   Process* const storage = copies_.node(node);
-  if (storage == nullptr) return;
+  const Process* const diskless = std::exchange(diskless_, nullptr);
   // After a lost disk it may have begun as a new one already.
-  if (std::exchange(diskless_, nullptr) == storage && storage->running()) return;
+  if (storage == nullptr || (storage == diskless && storage->running())) return;
   if (storage->running()) storage->kill(Crash::process);
   storage->replace_disk();
   copies_.disk_replaced(*storage);

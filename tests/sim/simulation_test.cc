@@ -103,6 +103,8 @@ TEST_SUITE("sim") {
     // Each request for a header took a job on each disk, and three fills crowded the pool.
     check_seed(204696620001842, draw_bucket_options);
     check_seed(117878393000200);  // a full head refused a snapshot, and that counted as a fault
+    // The operator did not wipe a removed node whose machine had lost a disk before.
+    check_seed(179956369000134, draw_mount_options);
     // A moved shard with a damaged header stayed for ever.
     check_seed(875, [](uint64_t seed) { return with_code(draw_options(seed)); });
   }
