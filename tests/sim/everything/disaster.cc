@@ -2,7 +2,6 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/recovery/restore_heads.h"
-#include "actors/monitor/rows/rows.h"
 #include "messages/cluster/space.h"
 
 namespace dfs::sim::everything {
@@ -13,12 +12,12 @@ constexpr const char* kBackupFile = "/safe/heads.backup";
 
 }  // namespace
 
-void Disaster::strike(const std::string& backup) {
+void Disaster::strike(const std::string& cluster_id, const std::string& backup) {
   Cluster& cluster = stage_.cluster;
   Process& first = *cluster.monitors().front();
   from_backup_ = !backup.empty();
   stage_.tell("disaster", "all heads are lost");
-  cluster.restores = Rows(first.table()).require<ClusterRow>(keys::cluster())->cluster;
+  cluster.restores = cluster_id;
   for (Process* head : cluster.monitors()) {
     head->kill(Crash::machine);
     head->out_of_service = true;

@@ -11,8 +11,8 @@ class Disaster {
  public:
   Disaster(Stage& stage, Random random) : stage_(stage), random_(random) {}
 
-  // With `backup`, the archive is lost too. The users are gone already.
-  void strike(const std::string& backup);
+  // With `backup`, the archive is lost too, and no id is needed. The users are gone already.
+  void strike(const std::string& cluster_id, const std::string& backup);
   // It returns whether the run may go on. The ledger then has what is still promised.
   bool restore();
   // Removes what has come back without its bytes, because jobs would wait for that for ever.

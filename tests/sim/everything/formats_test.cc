@@ -194,7 +194,7 @@ TEST_SUITE("sim") {
       rig.put("/late");
       const std::string late = rig.files.extract("/late").mapped();
       Disaster disaster(stage, Random(1));
-      disaster.strike(administrator.backups.back());
+      disaster.strike({}, administrator.backups.back());
       REQUIRE(disaster.restore());
       CHECK(stage.findings.tally["restores: moved content is found"] == 4);
       rig.check_files(true);

@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include "actors/monitor/rows/rows.h"
 #include "messages/cluster/jobs.h"
 #include "tests/sim/checkers.h"
 #include "tests/sim/everything/auditor.h"
@@ -25,15 +26,24 @@ namespace {
 
 using std::chrono::seconds;
 
+// A head that is killed loses what its table has not flushed. That may be all rows.
+std::string cluster_id_of(Process& running_head) {
+  const Result<ClusterRow> row = Rows(running_head.table()).require<ClusterRow>(keys::cluster());
+  DFS_ASSERT(row.ok());
+  return row->cluster;
+}
+
 // The time between two restores. Its checkers follow one log, so a restore ends them.
 struct Era {
   Era(Stage& stage, Process& head)
-      : copies(stage.world, stage.cluster, stage.findings),
+      : cluster_id(cluster_id_of(head)),
+        copies(stage.world, stage.cluster, stage.findings),
         safety(stage, copies, head),
         nemesis(stage.world, stage.cluster, copies, stage.options, stage.world.random().fork(),
                 [](Process&) {}) {
     copies.begin_from(head);
   }
+  const std::string cluster_id;
   CopiesChecker copies;
   SafetyWatch safety;
   Nemesis nemesis;
@@ -224,7 +234,7 @@ class Run {
     }
     forget_era();
     Disaster disaster(stage_, world_.random().fork());
-    disaster.strike(backup);
+    disaster.strike(era_->cluster_id, backup);
     if (!end_harms()) return false;
     era_ = nullptr;
     return disaster.restore() && settle_heads() && check_promises() &&
