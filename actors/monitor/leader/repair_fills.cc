@@ -114,6 +114,7 @@ bool Repairs::refresh(const Key& key, Fill& fill) {
   const GroupView* const group = world_.cluster.group(key.first);
   if (group == nullptr || !group->has_member(key.second) || !group->lacks(key.second)) return false;
   if (!world_.cluster.is_up(key.second)) return false;
+  fill.least_free_bytes = std::min(fill.least_free_bytes, space_for(key).free_bytes());
   fill.task = task_of(*group);
   if (paused(fill.task)) return false;
   FillGroup fresh = sources_for(*group, key.second);
@@ -371,6 +372,8 @@ void Repairs::park(const Key& key, Duration pause, const std::string& why) {
   std::vector<NodeId> sources = nodes_of(all_sources(found->second.request));
   const Epoch epoch = found->second.request.epoch;
   const LogIndex as_of = found->second.request.as_of;
+  // A fill reports its failure when all its copies have ended. The node may have room by then.
+  const uint64_t free_bytes = std::min(found->second.least_free_bytes, space_for(key).free_bytes());
   fills_.erase(found);
   Parked& parked = parked_[key];
   const bool lacks_room = why.starts_with(name_of(Code::no_space));  // as Error::describe() has it
@@ -382,7 +385,7 @@ void Repairs::park(const Key& key, Duration pause, const std::string& why) {
   parked = {world_.bus.now() + pause, parked.pauses, std::move(sources), epoch, blocks_bad, why};
   parked.as_of = as_of;
   parked.lacks_room = lacks_room;
-  parked.free_bytes = space_for(key).free_bytes();
+  parked.free_bytes = free_bytes;
 }
 
 ClassSpace Repairs::space_for(const Key& key) const {

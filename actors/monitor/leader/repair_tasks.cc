@@ -177,7 +177,8 @@ std::string Repairs::missing_room(const std::string& id) const {
   }
   if (nodes.empty()) return {};
   if (nodes.size() > kNodesNamed) names += " and others";
-  return "it lacks room for about " + amount(bytes) + " on " + names +
+  // The sizes are estimates, so a node may seem to hold all that it needs.
+  return "it lacks room" + (bytes > 0 ? " for about " + amount(bytes) : "") + " on " + names +
          ", and leaves the last space to users; add a disk or a machine, or remove files";
 }
 

@@ -79,6 +79,7 @@ class Repairs {
     uint32_t failures = 0;   // one after the other
     Instant again;           // when to ask next
     FillGroupReply last;
+    uint64_t least_free_bytes = UINT64_MAX;  // of its node, since it began
   };
   // A fill that failed, or did all it could and does not count, waits, each time longer, unless its
   // sources or the holders of its group change, or the sources have fewer damaged blocks.

@@ -139,7 +139,7 @@ struct TestStorages : TestMonitor {
                   : filling.done         ? FillState::done
                                          : FillState::running;
     if (reply.state == FillState::failed) reply.why = "its disk is gone";
-    if (cramped.contains(node)) {
+    if (cramped.contains(node) || cramped_once.erase({node, request.group}) > 0) {
       reply.state = FillState::failed;
       reply.why = Error{Code::no_space, "a block does not fit"}.describe();
     }
@@ -210,8 +210,9 @@ struct TestStorages : TestMonitor {
   std::map<Key, Digest> digests;                    // others hold five blocks
   std::vector<std::pair<NodeId, std::vector<DeadObject>>> freed;
   std::set<NodeId> failing;
-  std::set<NodeId> cramped;  // their fills find no room
-  std::set<NodeId> bare;     // they list no block, but of the `intact` groups
+  std::set<NodeId> cramped;    // their fills find no room
+  std::set<Key> cramped_once;  // the next answer about this fill says so
+  std::set<NodeId> bare;       // they list no block, but of the `intact` groups
   std::set<GroupId> intact;
   int polls_needed = 2;
   uint32_t unreadable = 0;

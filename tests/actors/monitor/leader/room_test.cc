@@ -64,6 +64,29 @@ TEST_CASE("room: after a long wait for room, one other failure delays a repair o
   CHECK(test.run_until([&] { return test.whole(2); }, 15s));
 }
 
+TEST_CASE("room: a repair goes on if space is freed before its node reports the lack") {
+  ThreeNodes test;
+  test.lose_third_without_room();
+  test.cramped.clear();
+  test.polls_needed = 100'000;
+  test.nodes[1].used = test.nodes[2].used = 880'000;
+  test.run(2s);
+  test.nodes[1].used = test.nodes[2].used = 500'000;
+  test.run(2s);
+  for (const auto& [key, filling] : test.fillings) test.cramped_once.insert(key);
+  test.polls_needed = 2;
+  CHECK(test.run_until([&] { return test.whole(2); }, 15s));
+}
+
+TEST_CASE("room: a repair names no amount if the node seems to have all of it") {
+  ThreeNodes test;
+  for (const GroupView& group : test.map().groups) {
+    for (const NodeId node : {1, 2}) test.digests[{node, group.group}] = {group.group, 5, 10'000};
+  }
+  test.lose_third_without_room();
+  CHECK(test.tasks().at(0).trouble.starts_with("it lacks room on storage/"));
+}
+
 TEST_CASE("room: a node that returns takes its places back, under a new leader too") {
   for (const bool new_leader : {false, true}) {
     ThreeNodes test;
