@@ -125,7 +125,11 @@ Done Disaster::delete_unpromised_snapshots() {
 Done Disaster::delete_unpromised_versions() {
   DFS_AWAIT_VALUE(const std::vector<KeyName> versions, list_versions(stage_.client(), kVersioned));
   for (const KeyName& name : versions) {
-    const auto is_it = [&](const Promise& each) { return each.version == name.version; };
+    // The keys that one log entry has stored share the id of their versions.
+    const auto is_it = [&](const Promise& each) {
+      return each.version == name.version &&
+             std::ranges::count(each.places, name.bucket + "/" + name.key) > 0;
+    };
     if (!stage_.ledger.promises(is_it).empty()) continue;
     const Result<KeyView> view = DFS_AWAIT(ask_monitor(stage_.client(), OpenKey{name}));
     if (view && !view->entry.latest) DFS_AWAIT_OK(ask_monitor(stage_.client(), DeleteKey{name}));
