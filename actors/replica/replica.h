@@ -104,8 +104,9 @@ class Replica {
 
   // `done` gets the outcome once the entry is committed and applied here. A (client, request) that
   // was applied before is answered from memory, without a new entry, perhaps before propose()
-  // returns; one that is under way right now is answered with it. Errors after which nothing was
-  // done: `busy`, `stopping`, `too_large`, `no_space`, `unavailable` (not open, or just elected).
+  // returns; one that is under way right now is answered with it. After these errors this call has
+  // done nothing, but another call with the same request may be under way: `busy`, `stopping`,
+  // `too_large`, `no_space`, `unavailable` (not open, or just elected).
   // `unavailable` also while some members do not know that kind of entry.
   // `not_leader` (cause `leader`: the address of the leader, when known; `group`): also when the
   // leader changed while the entry was under way, so it may yet be applied; the same (client,

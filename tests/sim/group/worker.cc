@@ -137,7 +137,8 @@ Task<void> GroupWorker::change(Caller* caller, ChangeRegister change) {
                  effect_of(change, *reply));
     co_return;
   }
-  if (surely_not) history_.forget(id);
+  // If the request arrived twice, the leader may have refused one copy and taken the other.
+  if (surely_not && options_.network.duplicate_probability == 0) history_.forget(id);
   failed(what, reply.error());
 }
 
