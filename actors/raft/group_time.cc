@@ -19,6 +19,11 @@ int64_t in_ms(Time time) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
 }
 
+// Within a factor of two, so that the time also follows a clock that drifts after its step.
+bool is_same_step(int64_t one_ms, int64_t other_ms) {
+  return std::abs(one_ms - other_ms) <= std::min(std::abs(one_ms), std::abs(other_ms));
+}
+
 }  // namespace
 
 void ClockSight::saw(Time now, int64_t ahead_ms) {
@@ -47,7 +52,7 @@ void GroupTime::clock_of(MemberId member, Time now, int64_t clock_ms) {
 }
 
 void GroupTime::told(Time now, int64_t time_ms) {
-  stepped_at_.reset();
+  pending_.reset();
   shown_.reset();
   if (time_ms == 0) {
     leaders_.reset();
@@ -116,7 +121,7 @@ void GroupTime::reckon(Time now, const Quorum& quorum) {
   if (!clocks && !others_tell_clocks_) {
     shown_ = own_;
     set_time(now, *own_);
-    stepped_at_.reset();
+    pending_.reset();
     return;
   }
   // Most members are new, and were not heard yet.
@@ -133,13 +138,14 @@ void GroupTime::reckon(Time now, const Quorum& quorum) {
   if (clocks->most - clocks->least <= kStepMs) settles_until_ = now;
   if (late || std::abs(reached - *time_) <= kStepMs) {
     set_time(now, reached);
-    stepped_at_.reset();
+    pending_.reset();
     return;
   }
-  if (!stepped_at_) stepped_at_ = now;
-  if (now - *stepped_at_ < kStepAfter) return;
+  const int64_t step_ms = reached - *time_;
+  if (!pending_ || !is_same_step(pending_->ms, step_ms)) pending_ = {now, step_ms};
+  if (now - pending_->since < kStepAfter) return;
   set_time(now, reached);
-  stepped_at_.reset();
+  pending_.reset();
 }
 
 int64_t GroupTime::at(Time now) const {

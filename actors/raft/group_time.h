@@ -67,6 +67,11 @@ class GroupTime {
     int64_t most = 0;
     int64_t nearest_to(int64_t time) const;
   };
+  // A step of the clocks that the time does not follow yet.
+  struct Pending {
+    Time since;
+    int64_t ms;
+  };
   std::optional<Reached> majority(Time now, const Quorum& quorum) const;
   void set_time(Time now, int64_t ahead);
 
@@ -78,9 +83,9 @@ class GroupTime {
   bool others_tell_clocks_ = true;  // members of earlier versions do not
   std::optional<ClockSight> leaders_;
   std::optional<int64_t> time_;
-  std::optional<int64_t> shown_;    // by the clocks of a majority, as reckoned last
-  std::optional<Time> stepped_at_;  // since when the clocks say something else
-  Time settles_until_{};            // not all clocks are known yet, and the time may be too low
+  std::optional<int64_t> shown_;  // by the clocks of a majority, as reckoned last
+  std::optional<Pending> pending_;
+  Time settles_until_{};  // not all clocks are known yet, and the time may be too low
   struct Step {
     Time at{};
     int64_t before = 0;  // the time until then

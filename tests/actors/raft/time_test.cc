@@ -179,6 +179,33 @@ TEST_SUITE("raft") {
     }
   }
 
+  TEST_CASE("the minute of one step does not count for another") {
+    for (const int64_t first : {int64_t{5000}, int64_t{-5000}, -kYearMs, kYearMs}) {
+      CAPTURE(first);
+      Clocks group(1);
+      group[1].wall_ahead_ms = kWallMs + first;
+      group.run(30s);
+      group[1].wall_ahead_ms = kWallMs + 5000;
+      group.run(25s);
+      group[1].wall_ahead_ms = kWallMs + kYearMs;
+      group.run(10s);
+      CHECK(near(group.logged_ms(1), group.right_ms()));
+      group[1].wall_ahead_ms = kWallMs + 5000;
+      group.run(61s);
+      CHECK(near(group.logged_ms(1), group.right_ms() + 5000));
+    }
+  }
+
+  TEST_CASE("the time follows a clock that has stepped and keeps drifting") {
+    Clocks group(1);
+    *group[1].wall_ahead_ms += 2000;
+    for (int second = 0; second < 180; ++second) {
+      *group[1].wall_ahead_ms += 100;
+      group.run(1s);
+    }
+    CHECK(near(group.logged_ms(1), group.right_ms() + 20'000));
+  }
+
   TEST_CASE("a step forward that most clocks make is known at once, and that of one is not") {
     Clocks one(1);
     one[1].wall_ahead_ms = kWallMs + kYearMs;

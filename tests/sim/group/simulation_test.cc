@@ -49,5 +49,7 @@ TEST_SUITE("sim_group") {
     check_seed(212742926005493);  // a needed voter waits for the snapshot of a former leader
     check_seed(254520823006712);  // a new member led before any heartbeat had told it the time
     check_seed(254520823010076);  // the same just after the founding
+    check_seed(135528699011761);  // the leader took a request, and refused its duplicate
+    check_seed(135528699012427);  // a small step of the clock made a large one count at once
   }
 }
