@@ -10,7 +10,7 @@ std::optional<StalenessWatch::Promise> StalenessWatch::promise_in(
   if (append == nullptr) return std::nullopt;
   const auto age = tools_.peers.age_of(*append);
   if (!age || append->term < seat_.core().term()) return std::nullopt;
-  return Promise{append->commit, seat_.now() - *age};
+  return Promise{append->commit, append->term, seat_.now() - *age};
 }
 
 void StalenessWatch::await(const Promise& promise) {
@@ -21,7 +21,8 @@ void StalenessWatch::notice_contact() {
   if (seat_.leads()) {
     awaited_.reset();
     if (seat_.core().lease_read(seat_.now())) fresh_at_ = seat_.now();
-  } else if (awaited_ && awaited_->commit <= applied_.index()) {
+  } else if (awaited_ && awaited_->commit <= applied_.index() &&
+             awaited_->term <= applied_.row().term) {
     fresh_at_ = awaited_->at;
     awaited_.reset();
   }

@@ -9,9 +9,11 @@ namespace dfs {
 
 class StalenessWatch {
  public:
-  // Each change that was acknowledged before `at` is in the log up to `commit`.
+  // Each change that was acknowledged before `at` is in the log up to `commit`, or before the first
+  // entry of `term`. A new leader may not know the last commit of its predecessor.
   struct Promise {
     LogIndex commit = 0;
+    uint64_t term = 0;
     raft::Time at{};
   };
 

@@ -203,6 +203,30 @@ TEST_SUITE("replica") {
     CHECK(read.code() == Code::not_leader);
   }
 
+  TEST_CASE("a new leader that has committed nothing makes no member look fresh") {
+    ReplicaGroup members(3);
+    members.gather();
+    members.ask("a");
+    members.run(1s);
+    const LogIndex known = members.at(1).replica->applied();
+    // No follower learns that "b" is committed, and no later leader commits anything.
+    members.pass = [known](MemberId, MemberId, Envelope& envelope) {
+      if (envelope.header.type == AppendEntriesReply::kType)
+        return decode<AppendEntriesReply>(envelope.body)->index <= known + 1;
+      return envelope.header.type != AppendEntries::kType ||
+             decode<AppendEntries>(envelope.body)->commit <= known;
+    };
+    members.ask("b");
+    const uint64_t term = members.at(1).replica->term();
+    members.at(1).kill();
+    members.run(10s);
+    for (const MemberId id : {2, 3}) {
+      REQUIRE(members.at(id).replica->term() > term);
+      REQUIRE(members.at(id).entries() == Names{"a"});
+      CHECK(*members.at(id).replica->staleness() >= 10s);
+    }
+  }
+
   TEST_CASE("reads above the limit are refused as busy") {
     ReplicaGroup members(3, [](ReplicaSettings& settings) { settings.proposals_max = 2; });
     members.gather();

@@ -51,5 +51,6 @@ TEST_SUITE("sim_group") {
     check_seed(254520823010076);  // the same just after the founding
     check_seed(135528699011761);  // the leader took a request, and refused its duplicate
     check_seed(135528699012427);  // a small step of the clock made a large one count at once
+    check_seed(135528699027005);  // a follower took the old commit of a new leader for fresh
   }
 }
