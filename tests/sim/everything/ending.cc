@@ -76,10 +76,11 @@ bool copies_without_room(const TaskView& task) {
 }
 
 // It counts the blocks themselves, and not what the node reports. A job stops before the disk is
-// full: it leaves room for users, and its next block may be large.
+// full: it leaves room for users, and its next pack must fit into one directory.
 bool has_full_disk(const Stage& stage, Process& node) {
-  constexpr uint64_t kMarginPercent = 20;
-  const uint64_t size = (stage.options.capacity_bytes + stage.cluster.added_bytes) / node.tables();
+  const uint64_t capacity = stage.options.capacity_bytes + stage.cluster.added_bytes;
+  const uint64_t margin = capacity / 5;
+  const uint64_t size = capacity / node.tables();
   for (size_t i = 0; i < node.tables(); ++i) {
     uint64_t bytes = 0;
     const auto add = [&bytes](const storage::BlockKey&, const storage::BlockRow& row) {
@@ -87,7 +88,7 @@ bool has_full_disk(const Stage& stage, Process& node) {
       return true;
     };
     if (!storage::scan_blocks(node.table(i), {}, add)) return false;
-    if (100 * bytes / size + kMarginPercent >= stage.options.full_percent) return true;
+    if (100 * (bytes + margin) / size >= stage.options.full_percent) return true;
   }
   return false;
 }
