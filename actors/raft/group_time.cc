@@ -19,7 +19,7 @@ int64_t in_ms(Time time) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
 }
 
-// Within a factor of two, so that the time also follows a clock that drifts after its step.
+// Within a factor of two: neither drift nor a slow message makes another step.
 bool is_same_step(int64_t one_ms, int64_t other_ms) {
   return std::abs(one_ms - other_ms) <= std::min(std::abs(one_ms), std::abs(other_ms));
 }
@@ -142,7 +142,8 @@ void GroupTime::reckon(Time now, const Quorum& quorum) {
     return;
   }
   const int64_t step_ms = reached - *time_;
-  if (!pending_ || !is_same_step(pending_->ms, step_ms)) pending_ = {now, step_ms};
+  if (!pending_ || !is_same_step(pending_->ms, step_ms)) pending_ = {now};
+  pending_->ms = step_ms;
   if (now - pending_->since < kStepAfter) return;
   set_time(now, reached);
   pending_.reset();

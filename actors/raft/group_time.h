@@ -70,7 +70,7 @@ class GroupTime {
   // A step of the clocks that the time does not follow yet.
   struct Pending {
     Time since;
-    int64_t ms;
+    int64_t ms = 0;  // as reckoned last
   };
   std::optional<Reached> majority(Time now, const Quorum& quorum) const;
   void set_time(Time now, int64_t ahead);

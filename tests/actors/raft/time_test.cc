@@ -196,14 +196,14 @@ TEST_SUITE("raft") {
     }
   }
 
-  TEST_CASE("the time follows a clock that has stepped and keeps drifting") {
+  TEST_CASE("the time follows a step after a minute, also if the clock keeps drifting") {
     Clocks group(1);
     *group[1].wall_ahead_ms += 2000;
-    for (int second = 0; second < 180; ++second) {
+    for (int second = 0; second < 65; ++second) {
       *group[1].wall_ahead_ms += 100;
       group.run(1s);
     }
-    CHECK(near(group.logged_ms(1), group.right_ms() + 20'000));
+    CHECK(near(group.logged_ms(1), group.right_ms() + 8500));
   }
 
   TEST_CASE("a step forward that most clocks make is known at once, and that of one is not") {
