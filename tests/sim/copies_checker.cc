@@ -458,7 +458,7 @@ void CopiesChecker::check_shards() {
       const auto is_whole = [&](const BlockKey& shard) {
         return std::ranges::any_of(nodes_, [&](const Node& node) {
           const auto found = node.blocks.find(shard);
-          return found != node.blocks.end() && !harmed_.contains(place_of(found->second));
+          return found != node.blocks.end() && !damaged(found->second);
         });
       };
       const auto shards = std::ranges::count_if(keys_of(id, object, index), is_whole);
