@@ -133,8 +133,7 @@ void Harms::block(std::vector<Way> ways) {
   const Duration lasts =
       random_.between(milliseconds(10), milliseconds(random_.chance(0.5) ? 1500 : 9000));
   world_.after(lasts, [this, ways] {
-    if (!active_) return;
-    for (const auto& [from, to] : ways) world_.network().unblock(from, to);
+    if (active_) world_.network().unblock(ways);
   });
 }
 

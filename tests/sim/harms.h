@@ -3,9 +3,9 @@
 #pragma once
 
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "tests/sim/network.h"
 #include "tests/sim/process.h"
 #include "tests/sim/random.h"
 
@@ -50,8 +50,7 @@ class Harms {
  private:
   void freeze_all(const std::vector<Process*>& processes);
   Crash some_crash();
-  using Way = std::pair<std::string, std::string>;  // from one machine to another
-  void block(std::vector<Way> ways);                // for a while
+  void block(std::vector<Way> ways);  // for a while
 
   World& world_;
   Random random_;

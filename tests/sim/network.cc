@@ -241,11 +241,12 @@ void Network::isolate(const std::string& machine) {
   for (const auto& process : world_.processes()) partition(machine, process->machine());
 }
 
-void Network::unblock(const std::string& from_machine, const std::string& to_machine) {
-  const auto found = blocked_.find({from_machine, to_machine});
-  if (found == blocked_.end()) return;
-  blocked_.erase(found);
-  go_on();
+void Network::unblock(const std::vector<Way>& ways) {
+  const size_t before = blocked_.size();
+  for (const Way& way : ways) {
+    if (const auto found = blocked_.find(way); found != blocked_.end()) blocked_.erase(found);
+  }
+  if (blocked_.size() < before) go_on();
 }
 
 void Network::heal() {

@@ -37,6 +37,8 @@ struct NetworkOptions {
   Duration silence_max = std::chrono::milliseconds(2500);  // then a silent peer counts as gone
 };
 
+using Way = std::pair<std::string, std::string>;  // from one machine to another
+
 class Network {
  public:
   Network(World& world, Random random);
@@ -54,8 +56,8 @@ class Network {
   void block(const std::string& from_machine, const std::string& to_machine);
   void partition(const std::string& one, const std::string& other);  // both ways
   void isolate(const std::string& machine);                          // from all others, both ways
-  void unblock(const std::string& from_machine, const std::string& to_machine);  // block() undone
-  void heal();                                                                   // everything
+  void unblock(const std::vector<Way>& ways);  // undoes block(), for all ways at once
+  void heal();                                 // everything
   bool blocked(const Process& from, const Process& to) const;
 
   // Breaks every connection of a process; what is under way on them is lost.
@@ -127,7 +129,7 @@ class Network {
   std::map<uint64_t, ConnectionPtr> connections_;
   std::map<std::pair<size_t, Link>, std::pair<ConnectionPtr, size_t>> links_;  // by process index
   // As often as it was blocked.
-  std::multiset<std::pair<std::string, std::string>> blocked_;
+  std::multiset<Way> blocked_;
   std::map<size_t, Relay> relays_;                      // by process index
   std::map<std::pair<size_t, size_t>, Duration> news_;  // last arrival, keeps the order
   uint64_t last_id_ = 0;

@@ -105,6 +105,8 @@ TEST_SUITE("sim") {
     check_seed(117878393000200);  // a full head refused a snapshot, and that counted as a fault
     // The operator did not wipe a removed node whose machine had lost a disk before.
     check_seed(179956369000134, draw_mount_options);
+    // The end of one partition repeated the last news for each of its 34 ways.
+    check_seed(102346552002654, draw_bucket_options);
     // A moved shard with a damaged header stayed for ever.
     check_seed(875, [](uint64_t seed) { return with_code(draw_options(seed)); });
   }

@@ -283,6 +283,20 @@ TEST_SUITE("sim") {
     CHECK(Pair::toy(pair.a()).news == std::vector<std::string>{"x/1=2"});
   }
 
+  TEST_CASE("the end of a partition repeats the last value once, however many ways it blocked") {
+    Pair pair;
+    pair.b().bus().subscribe("x/");
+    pair.world.run_for(1s);
+    pair.a().bus().publish("x/1", envelope_of(Ping{1}));
+    pair.world.run_for(1s);
+    const std::string relay = pair.relay().machine();
+    const std::vector<Way> ways{{relay, pair.a().machine()}, {relay, pair.b().machine()}};
+    for (const auto& [from, to] : ways) pair.world.network().block(from, to);
+    pair.world.network().unblock(ways);
+    pair.world.run_for(1s);
+    CHECK(Pair::toy(pair.b()).news == std::vector<std::string>{"x/1=1", "x/1=1"});
+  }
+
   TEST_CASE("subscriptions survive the relay's restart, last values do not") {
     Pair pair;
     pair.b().bus().subscribe("x/");

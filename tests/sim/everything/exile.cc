@@ -42,14 +42,16 @@ void Exile::end() {
 }
 
 void Exile::set_cut(bool is_cut) {
-  Network& network = stage_.world.network();
-  const auto set = is_cut ? &Network::block : &Network::unblock;
+  std::vector<Way> ways;
   for (const Process* own : machines_) {
     for (const auto& other : stage_.world.processes()) {
-      (network.*set)(own->machine(), other->machine());
-      (network.*set)(other->machine(), own->machine());
+      ways.emplace_back(own->machine(), other->machine());
+      ways.emplace_back(other->machine(), own->machine());
     }
   }
+  Network& network = stage_.world.network();
+  if (!is_cut) return network.unblock(ways);
+  for (const auto& [from, to] : ways) network.block(from, to);
 }
 
 // ---- the mount
