@@ -12,6 +12,7 @@ import traceback
 
 from marks import about_failures, keeps_history, release
 from mounting import Mount, need_fuse, token_for_others
+from repair import wait_whole
 from s3_client import PART_BYTES, S3, s3_cluster, upload_of
 from support import (MIB, ROOT, Failed, Skipped, check, check_equal, read_bytes, test, wait_until,
                      write_bytes)
@@ -243,6 +244,7 @@ def upgrade(t, commit, leader_first):
             for name, data in load.files.items():
                 check(read_bytes(f"{folder}/{name}") == data, f"{folder}/{name} has other bytes")
         shutil.rmtree(t.path("got"))
+    wait_whole(cluster)
     cluster.ctl("fsck")
     wait_until(lambda: cluster.status()["archive"]["nodes"], "a node that keeps the archive", 120)
     wait_until(lambda: cluster.status()["health"] == "ok", "a healthy cluster", 120)

@@ -10,6 +10,7 @@ from marks import release, shows
 from mounting import Mount, need_fuse
 from packing import wait_packed, write_files
 from people import add_user, administrator
+from restoring import await_health
 from s3_client import S3, element, s3_of, upload_of
 from s3_files import put_locked
 from server_farm import manual_block
@@ -163,6 +164,7 @@ def lose_tree_and_bucket(t, store):
     after = picture_of_tree(site, "tree") | picture_of_bucket(s3)
     for name in before | after:
         check_equal(after.get(name), before.get(name), str(name))
+    await_health(site)  # the restore went on while the server was down, so its node lacks blocks
     site.ctl("fsck")
 
 
