@@ -188,9 +188,12 @@ class Balance {
     return node.is.takes && (group.is.bytes == 0 || node.part(then) < most);
   }
 
+  // The padding counts as `others` of the node, but it moves with the group. If a move ignored
+  // that, the way back would look like a gain too.
   double fullness_then(const Group& group, size_t out, size_t in) const {
+    const double at_most = group.weight + static_cast<double>(group.is.padding);
     return std::max((nodes_[out].used - group.weight) / size_of(out),
-                    (nodes_[in].used + group.weight) / size_of(in));
+                    (nodes_[in].used + at_most) / size_of(in));
   }
 
   Worth worth(const Group& group, size_t out, size_t in) const {

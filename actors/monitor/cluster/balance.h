@@ -33,8 +33,9 @@ struct BalanceGroup {
   uint64_t bytes = 0;  // of one copy
   bool free = true;    // it may change
   std::vector<NodeId>
-      hopeless;      // members that lack blocks and have no room for them: they go first
-  bool used = true;  // false: it has never had data, and changes its nodes without a copy
+      hopeless;          // members that lack blocks and have no room for them: they go first
+  bool used = true;      // false: it has never had data, and changes its nodes without a copy
+  uint64_t padding = 0;  // a copy may need so much more than `bytes`
 };
 
 struct BalanceGoal {

@@ -65,6 +65,7 @@ std::vector<BalanceGroup> join_bands(const std::vector<GroupView>& groups,
     }
     BalanceGroup& band = joined.back();
     band.bytes = std::max(band.bytes, group.bytes);
+    band.padding = std::max(band.padding, group.padding);
     band.free = band.free && group.free;
     band.used = band.used || group.used;
     append(band.members, group.members);

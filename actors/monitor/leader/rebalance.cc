@@ -14,6 +14,11 @@ constexpr Duration kMeasureAnswer = std::chrono::seconds(2);
 constexpr Duration kFresh = std::chrono::seconds(3);  // what was measured; much may go at once
 constexpr Duration kPlan = std::chrono::seconds(1);   // between two looks
 
+// The most that blocks need beyond their estimate: for alignment, a long header and page sums.
+uint64_t padding_of(const Digest& digest) {
+  return digest.blocks * kBlockOverheadBytes + digest.bytes / 1000;
+}
+
 }  // namespace
 
 void Repairs::measure_if_due(Duration period) {
@@ -37,10 +42,11 @@ Task<void> Repairs::measure() {
     const Result<Answer<GetDigests>> answer = DFS_AWAIT(world_.calls.call(
         node->endpoint, "storage/" + std::to_string(id), GetDigests(), std::move(options)));
     if (!answer) continue;
-    Held held{{}, answer->message.space};
+    Held held{{}, {}, answer->message.space};
     const uint64_t overhead = held.space.empty() ? 0 : kBlockOverheadBytes;
     for (const Digest& digest : answer->message.digests) {
       held.bytes[digest.group] = digest.bytes + digest.blocks * overhead;
+      held.padding[digest.group] = padding_of(digest);
     }
     held_[id] = std::move(held);
   }
@@ -48,9 +54,13 @@ Task<void> Repairs::measure() {
                 [this](const auto& entry) { return world_.cluster.node(entry.first) == nullptr; });
   // A member that was being filled says too little, even if it is complete by now.
   sizes_.clear();
+  paddings_.clear();
   for (const auto& [node, held] : held_) {
     if (!world_.cluster.is_up(node)) continue;
     for (const auto& [group, bytes] : held.bytes) sizes_[group] = std::max(sizes_[group], bytes);
+    for (const auto& [group, bytes] : held.padding) {
+      paddings_[group] = std::max(paddings_[group], bytes);
+    }
   }
   measuring_ = false;
   measured_ = world_.bus.now();
@@ -130,6 +140,7 @@ std::vector<BalanceGroup> Repairs::groups_to_balance(const ClassView& disks) con
     group.pool = view.pool;
     group.members = view.members;
     group.bytes = bytes_of(view);
+    group.padding = paddings_.contains(view.group) ? paddings_.at(view.group) : 0;
     group.used = view.used;
     group.free = view.used && !is_moving(view) && !is_wanting(view);
     for (const NodeId member : view.members) {

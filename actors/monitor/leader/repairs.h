@@ -124,6 +124,7 @@ class Repairs {
   // Shares (rebalance.cc).
   struct Held {
     std::map<GroupId, uint64_t> bytes;
+    std::map<GroupId, uint64_t> padding;
     std::vector<ClassSpace> space;  // at the same moment; older nodes do not tell it
   };
   void rebalance();
@@ -207,6 +208,7 @@ class Repairs {
   bool comparing_ = false;
   std::map<NodeId, Held> held_;  // as nodes said last
   GroupBytes sizes_;             // the most that one of them has of each group
+  GroupBytes paddings_;          // what each group may need beyond that
   Instant measure_again_;
   Instant measured_;
   Instant balance_again_;

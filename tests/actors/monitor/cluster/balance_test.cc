@@ -244,6 +244,23 @@ TEST_CASE("old copies that still wait for their removal are no reason to move gr
   CHECK(moved == 0);
 }
 
+TEST_CASE("a group that needs more space than its estimate does not move to and fro") {
+  Room room;
+  for (int i = 0; i < 3; ++i) room.add_node(100 * kGiB);
+  room.add_groups(1, 20 * kGiB, {1});
+  room.groups[0].padding = 8 * kGiB;
+  size_t moved = 0;
+  for (int round = 0; round < 10; ++round) {
+    const NodeId holder = room.groups[0].members[0];
+    for (BalanceNode& node : room.nodes) node.others = node.node == holder ? 5 * kGiB : 0;
+    moved += room.take({0.10, true, false});
+  }
+  CHECK(moved == 0);
+
+  room.nodes[0].others = 9 * kGiB;  // more than padding can explain
+  CHECK(room.take({0.10, true, false}) == 1);
+}
+
 TEST_CASE("whatever the sizes of nodes and groups are, it ends, and does not begin again") {
   for (uint32_t seed = 1; seed <= 60; ++seed) {
     CAPTURE(seed);
