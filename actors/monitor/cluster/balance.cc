@@ -191,7 +191,8 @@ class Balance {
   // The padding counts as `others` of the node, but it moves with the group. If a move ignored
   // that, the way back would look like a gain too.
   double fullness_then(const Group& group, size_t out, size_t in) const {
-    const double at_most = group.weight + static_cast<double>(group.is.padding);
+    const uint64_t padding = std::min(group.is.padding, nodes_[out].is.others);
+    const double at_most = group.weight + static_cast<double>(padding);
     return std::max((nodes_[out].used - group.weight) / size_of(out),
                     (nodes_[in].used + at_most) / size_of(in));
   }

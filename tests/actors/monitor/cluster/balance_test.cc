@@ -261,6 +261,15 @@ TEST_CASE("a group that needs more space than its estimate does not move to and 
   CHECK(room.take({0.10, true, false}) == 1);
 }
 
+TEST_CASE("padding that a node cannot have holds no move back") {
+  Room room;
+  for (int i = 0; i < 2; ++i) room.add_node(100 * kGiB);
+  room.add_groups(3, 10 * kGiB, {1});
+  room.add_groups(1, 10 * kGiB, {2});
+  for (BalanceGroup& group : room.groups) group.padding = 15 * kGiB;
+  CHECK(room.take({0.10, true, false}) == 1);
+}
+
 TEST_CASE("whatever the sizes of nodes and groups are, it ends, and does not begin again") {
   for (uint32_t seed = 1; seed <= 60; ++seed) {
     CAPTURE(seed);
