@@ -150,17 +150,21 @@ class Balance {
       }
     }
   }
-  double fair_seats(size_t node, PoolId pool) const {
+  // `freed`: bytes of `others` that leave the node.
+  double fair_seats(size_t node, PoolId pool, double freed = 0) const {
     const Pool& its = pools_.at(pool);
-    return std::min(its.groups, its.per_byte * room_of(nodes_[node]));
+    return std::min(its.groups, its.per_byte * (room_of(nodes_[node]) + freed));
   }
-  double least_seats(size_t node, PoolId pool) const {
-    const double share = fair_seats(node, pool);
+  double least_seats(size_t node, PoolId pool, double freed = 0) const {
+    const double share = fair_seats(node, pool, freed);
     return share < 1 ? 0 : std::max(1.0, std::floor(share / 2));
   }
-  bool can_spare_seat(size_t node, PoolId pool) {
+  bool can_spare_seat(size_t node, PoolId pool, double freed = 0) {
     const double then = nodes_[node].seats[pool] + std::floor(nodes_[node].awaited[pool]);
-    return then > least_seats(node, pool);
+    return then > least_seats(node, pool, freed);
+  }
+  bool can_spare(size_t node, const Group& group) {
+    return can_spare_seat(node, group.is.pool, padding_on(node, group));
   }
 
   // Members that would fail together with `node`, in place of `without`: hosts before racks.
@@ -190,11 +194,12 @@ class Balance {
 
   // The padding counts as `others` of the node, but it moves with the group. If a move ignored
   // that, the way back would look like a gain too.
+  double padding_on(size_t node, const Group& group) const {
+    return static_cast<double>(std::min(group.is.padding, nodes_[node].is.others));
+  }
   double fullness_then(const Group& group, size_t out, size_t in) const {
-    const uint64_t padding = std::min(group.is.padding, nodes_[out].is.others);
-    const double at_most = group.weight + static_cast<double>(padding);
     return std::max((nodes_[out].used - group.weight) / size_of(out),
-                    (nodes_[in].used + at_most) / size_of(in));
+                    (nodes_[in].used + group.weight + padding_on(out, group)) / size_of(in));
   }
 
   Worth worth(const Group& group, size_t out, size_t in) const {
@@ -328,7 +333,8 @@ class Balance {
     const std::vector<size_t> order = by_fullness();
     for (auto out = order.rbegin(); out != order.rend(); ++out) {
       if (!can_spare_seat(*out, pool)) continue;
-      if (move_best(*out, in, pool, [](const Group&) { return true; })) return true;
+      const auto is_spare = [&](const Group& group) { return can_spare(*out, group); };
+      if (move_best(*out, in, pool, is_spare)) return true;
     }
     return false;
   }
@@ -341,7 +347,7 @@ class Balance {
     for (Group& group : groups_) {
       if (pool && group.is.pool != *pool) continue;
       if (!may_exchange(group, out, in)) continue;
-      if (!pool && !can_spare_seat(out, group.is.pool)) continue;
+      if (!pool && !can_spare(out, group)) continue;
       if (!suits(group)) continue;
       const Worth its = worth(group, out, in);
       if (best != nullptr && its >= least) continue;
@@ -384,6 +390,14 @@ class Balance {
     return false;
   }
 
+  // Whether level() could answer this move with another one. It never moves a very light group.
+  bool upsets_level(const Group& group, size_t out, size_t in, double emptiest) const {
+    const double weight = group.weight + padding_on(out, group);
+    const double high = nodes_[in].part(nodes_[in].used + weight);
+    const double low = std::min(emptiest, nodes_[out].part(nodes_[out].used - weight));
+    return high > nodes_[out].fullness() && high - low > close_ && nodes_[in].part(weight) > step_;
+  }
+
   // Nodes that are equally full may still have unequal numbers of groups, mostly while there is
   // little data. New data would then make them unequal. Shares change a little with each move, for
   // old copies need room until they are removed: that alone is no reason for the next move.
@@ -415,7 +429,12 @@ class Balance {
                (nodes_[out].used - group.weight) / size_of(out) >=
                    std::min(emptiest, fullest - close_);
       };
-      if (move_best(out, in, pool, stays_level)) return true;
+      const auto suits = [&](const Group& group) {
+        const double shift = padding_on(out, group) * pools_.at(pool).per_byte;  // of the shares
+        return surplus.back().first - entry.first > no_gain + shift && stays_level(group) &&
+               !upsets_level(group, out, in, emptiest);
+      };
+      if (move_best(out, in, pool, suits)) return true;
     }
     return false;
   }

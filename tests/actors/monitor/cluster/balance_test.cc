@@ -294,4 +294,36 @@ TEST_CASE("whatever the sizes of nodes and groups are, it ends, and does not beg
   }
 }
 
+TEST_CASE("with few groups of unequal sizes and paddings, no wish undoes another for ever") {
+  for (uint32_t seed = 1; seed <= 2000; ++seed) {
+    CAPTURE(seed);
+    std::mt19937 random(seed);
+    Room room;
+    const size_t nodes = 3 + random() % 40;
+    for (size_t i = 0; i < nodes; ++i) room.add_node(100 * kGiB);
+    const size_t per_node = 1 + random() % 8;
+    const uint64_t unit = (1 + random() % 20) * kGiB / per_node;
+    std::vector<uint64_t> paddings;  // the true ones
+    for (size_t i = 0; i < nodes * per_node; ++i) {
+      const auto holder = static_cast<NodeId>(1 + random() % nodes);
+      room.add_groups(1, unit * (random() % 7), {holder});
+      room.groups[i].padding = seed % 2 == 0 ? room.groups[i].bytes / 2 : 0;
+      paddings.push_back(random() % (room.groups[i].padding + 1));
+    }
+    const auto moves = [&](bool began) {
+      for (BalanceNode& node : room.nodes) node.others = 0;
+      for (const BalanceGroup& group : room.groups) {
+        room.nodes[group.members[0] - 1].others += paddings[group.group];
+      }
+      return room.take({0.10, began, false}) > 0;
+    };
+    int rounds = 0;
+    while (rounds < 1000 && moves(false)) {
+      while (++rounds < 1000 && moves(true)) {
+      }
+    }
+    REQUIRE(rounds < 1000);
+  }
+}
+
 TEST_SUITE_END();
