@@ -110,6 +110,7 @@ Task<bool> Administrator::try_remove(NodeId node) {
 
 // The machine of a removed node gets an empty disk, and is of use again as a new one.
 void Administrator::renew(NodeId node) {
+  removed_.insert(node);
   Process* const storage = copies_.node(node);
   const Process* const diskless = std::exchange(diskless_, nullptr);
   // After a lost disk it may have begun as a new one already.
@@ -122,7 +123,9 @@ void Administrator::renew(NodeId node) {
 
 bool Administrator::lose_disk(Process* storage) {
   const NodeId node = id_of(*storage);
-  if (changing_ || node == 0 || !media_.lose_disk(*storage)) return false;
+  // Until a head has applied the join, the operator does not know which node to remove.
+  const bool has_joined = node != 0 && !removed_.contains(node);
+  if (changing_ || !has_joined || !media_.lose_disk(*storage)) return false;
   changing_ = true;
   diskless_ = storage;
   world_.after(random_.between(milliseconds(1), milliseconds(20'000)), [storage] {

@@ -4,6 +4,8 @@
 // its end.
 #pragma once
 
+#include <set>
+
 #include "actors/client/client.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/medium_harms.h"
@@ -56,6 +58,7 @@ class Administrator {
   bool active_ = true;
   bool changing_ = false;        // a node is on its way out; one at a time
   Process* diskless_ = nullptr;  // lost its disk, and its node is being removed
+  std::set<NodeId> removed_;
   size_t tasks_ = 0;
 };
 

@@ -107,6 +107,8 @@ TEST_SUITE("sim") {
     check_seed(179956369000134, draw_mount_options);
     // The end of one partition repeated the last news for each of its 34 ways.
     check_seed(102346552002654, draw_bucket_options);
+    // The operator wiped a disk during its join, and removed the former node of that machine.
+    check_seed(110829532002623, draw_bucket_options);
     // A moved shard with a damaged header stayed for ever.
     check_seed(875, [](uint64_t seed) { return with_code(draw_options(seed)); });
   }
