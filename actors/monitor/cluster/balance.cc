@@ -293,6 +293,16 @@ class Balance {
                       [&](size_t member) { return !nodes_[member].is.takes; }));
   }
 
+  // A node with some room counts as full when it has refused a larger block. A node with even less
+  // room would refuse that block too, and the group would move again.
+  bool gains_room(const Group& group, size_t out, size_t in) const {
+    const auto room = [](const Node& node) {
+      return static_cast<double>(node.is.total) - static_cast<double>(node.is.spared) - node.held;
+    };
+    const double then = room(nodes_[in]) - static_cast<double>(group.is.bytes);
+    return group.is.bytes == 0 || then > std::min<double>(room(nodes_[out]), kBlockBytesMax);
+  }
+
   // A pool of which every group has a full member gets some that have none, as many as there are
   // nodes to write to.
   void open_pools() {
@@ -311,7 +321,7 @@ class Balance {
         for (const size_t member : std::vector<size_t>(group.members)) {
           if (nodes_[member].is.takes) continue;
           const auto in = emptiest_for(group, member);
-          if (in) exchange(group, member, *in);
+          if (in && gains_room(group, member, *in)) exchange(group, member, *in);
         }
         open += blocked_in(group) == 0 ? 1 : 0;
       }

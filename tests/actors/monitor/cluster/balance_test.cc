@@ -270,6 +270,20 @@ TEST_CASE("padding that a node cannot have holds no move back") {
   CHECK(room.take({0.10, true, false}) == 1);
 }
 
+TEST_CASE("a group leaves a node that refused a block only for more room, or for enough") {
+  const auto moves = [](uint64_t total, uint64_t others_of_taker) {
+    Room room;
+    room.add_node(total, false).others = total / 2;
+    room.add_node(total).others = others_of_taker;
+    room.add_groups(1, total / 4, {1});
+    return room.take({0.10, false, true});
+  };
+  constexpr uint64_t kSmall = 20 << 20;
+  CHECK(moves(kSmall, kSmall / 2 - 1) == 1);
+  CHECK(moves(kSmall, kSmall / 2) == 0);
+  CHECK(moves(kGiB, kGiB / 2) == 1);  // the largest block fits
+}
+
 TEST_CASE("whatever the sizes of nodes and groups are, it ends, and does not begin again") {
   for (uint32_t seed = 1; seed <= 60; ++seed) {
     CAPTURE(seed);
