@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/monitor/cluster/class_view.h"
+
 namespace dfs {
 
 namespace {
@@ -120,7 +122,8 @@ std::vector<Spread> write_targets(const ClusterView& cluster, const PoolView& po
   const Spread none{{}, 0, 0, pool.redundancy().nodes_for(pool.min_copies)};
   const auto add = [&](Spread& target, const NodeView* node) {
     if (node != nullptr && node->has_class(pool.disk_class) && !absent.nodes.contains(node->node) &&
-        !absent.full.contains(node->node))
+        !absent.full.contains(node->node) &&
+        !absent.full_classes.contains({node->node, pool.disk_class}))
       target.add(machine_of(*node));
   };
   std::vector<Spread> targets;
@@ -204,6 +207,10 @@ Absent absent_now(const ClusterView& cluster, const Members& members,
     if (node.state != NodeState::up || members.silence(node.node, now) >= limit)
       absent.nodes.insert(node.node);
     if (!members.accepts_writes(node.node)) absent.full.insert(node.node);
+    for (const ClassSize& disks : node.classes) {
+      if (!ClassView(cluster, members, disks.name).accepts_writes(node.node))
+        absent.full_classes.emplace(node.node, disks.name);
+    }
   }
   for (const HeadStatus& head : heads) {
     if (!is_heard_within(head, limit)) absent.heads.insert(head.head);
@@ -236,6 +243,7 @@ Absent operator+(Absent some, const Absent& more) {
   some.nodes.insert(more.nodes.begin(), more.nodes.end());
   some.heads.insert(more.heads.begin(), more.heads.end());
   some.full.insert(more.full.begin(), more.full.end());
+  some.full_classes.insert(more.full_classes.begin(), more.full_classes.end());
   return some;
 }
 

@@ -3,6 +3,7 @@
 
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/monitor/cluster/members.h"
@@ -22,6 +23,7 @@ struct Absent {
   std::set<NodeId> nodes;
   std::set<MemberId> heads;
   std::set<NodeId> full = {};  // these count as stopped only for writes
+  std::set<std::pair<NodeId, std::string>> full_classes = {};  // only for pools of that class
 };
 // All that are down, or silent for `limit`.
 Absent absent_now(const ClusterView& cluster, const Members& members,

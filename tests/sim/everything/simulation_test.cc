@@ -119,6 +119,7 @@ TEST_SUITE("sim") {
     check_scenario(draw_scenario(63450018000221));   // a moved pack needed a third of a directory
     check_scenario(draw_scenario(49835632000893));   // a group moved to and fro for ever
     check_scenario(draw_scenario(34035162000772));   // a group left a full node for a fuller one
+    check_scenario(draw_scenario(34035162000800));   // a stop left too few nodes with a free SSD
     check_scenario(draw_vault_scenario(1832));       // the watch judged a deletion by another block
     check_scenario(draw_vault_scenario(1855));       // two attempts gave a block different headers
   }

@@ -109,6 +109,19 @@ TEST_SUITE("monitor") {
     CHECK(cluster.now().machines == 0);
   }
 
+  TEST_CASE("tolerance: a full class of disks counts only for the pools of that class") {
+    SomeMachines cluster(3, 3, 2);
+    cluster.add_band({2, 1});
+    cluster.map.pools.back().disk_class = "ssd";
+    for (NodeView& node : cluster.map.nodes) node.classes = {{"hdd", 1}, {"ssd", 1}};
+    const auto stopped = [&](const std::string& full) {
+      const Absent absent{{}, {}, {}, {{2, full}}};
+      return pools_stopped_by(ClusterView(cluster.map), absent, cluster.machine(1));
+    };
+    CHECK(stopped("hdd").empty());
+    CHECK(stopped("ssd") == std::vector<std::string>{"cold"});
+  }
+
   TEST_CASE("tolerance: a stop may end the writes of a pool") {
     SomeMachines cluster(3, 3, 2);
     const auto stopped = [&] {
