@@ -151,12 +151,15 @@ Task<Result<BlockTarget>> Placement::choose(uint32_t index, std::set<GroupId> sh
   while (true) {
     if (auto target = pick_whole(index, shunned)) co_return std::move(*target);
     Result<void> asked;
-    if (planned_at_ != std::pair(transfer_.health.changes(), changes_)) {
+    const bool awaits_plan = planning_ && !doubted_.empty();
+    if (awaits_plan || planned_at_ != std::pair(transfer_.health.changes(), changes_)) {
       asked = DFS_AWAIT(plan_again());
       if (asked) continue;
-      // The old copies are safe, so a replacement does not wait for nodes.
-      if (replaces_ || !may_pass(asked.code())) co_return asked.error();
     }
+    doubted_.clear();  // the monitor has named no better group
+    if (auto target = pick_whole(index, shunned)) co_return std::move(*target);
+    // The old copies are safe, so a replacement does not wait for nodes.
+    if (!asked && (replaces_ || !may_pass(asked.code()))) co_return asked.error();
     if (auto target = pick_what_is_left(index)) co_return std::move(*target);
     if (transfer_.out_of_time()) {
       std::string text = "no group of storage nodes can take block " + std::to_string(index) +
@@ -183,6 +186,11 @@ void Placement::mark_stale(GroupId group) {
   Epoch& epoch = stale_[group];
   if (epoch >= route->second.epoch && epoch != 0) return;
   epoch = route->second.epoch;
+  ++changes_;
+}
+
+void Placement::doubt_routes() {
+  for (const auto& [group, unused] : routes_) doubted_.insert(group);
   ++changes_;
 }
 
@@ -236,7 +244,8 @@ std::optional<BlockTarget> Placement::pick_whole(uint32_t index, const std::set<
   std::vector<const GroupRoute*> best;
   for (const auto& [group, unused] : routes_) {
     const GroupRoute* route = known(group);
-    if (route == nullptr || !whole(*route) || shunned.contains(group)) continue;
+    if (route == nullptr || !whole(*route)) continue;
+    if (shunned.contains(group) || doubted_.contains(group)) continue;
     const size_t most = best.empty() ? 0 : live_members(*best.front()).size();
     const size_t live = live_members(*route).size();
     if (live < most) continue;
@@ -290,6 +299,7 @@ Task<Result<void>> Placement::plan_again() {
       const GroupId group = route.group;
       // Asked after the refusal, the monitor still says so: whatever was wrong, the epoch was not.
       if (nothing_since) stale_.erase(group);
+      doubted_.erase(group);
       routes_[group] = std::move(route);
     }
   }

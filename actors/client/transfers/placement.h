@@ -75,6 +75,9 @@ class Placement {
 
   // Not to be used at its known epoch any more.
   void mark_stale(GroupId group);
+  // The other known groups may be stale too. A block that must leave its home then prefers the
+  // groups of a newer plan.
+  void doubt_routes();
 
   const PlanFileReply& plan() const { return plan_; }
   ObjectId object() const { return plan_.object; }
@@ -127,7 +130,8 @@ class Placement {
   uint32_t min_copies_ = 1;
   std::map<GroupId, GroupRoute> routes_;            // the plan's and those learned later
   std::map<GroupId, Epoch> stale_;                  // refused at this epoch
-  uint64_t changes_ = 0;                            // of stale_
+  std::set<GroupId> doubted_;                       // in no plan since doubt_routes()
+  uint64_t changes_ = 0;                            // of stale_ and doubted_
   std::pair<uint64_t, uint64_t> planned_at_{0, 0};  // failures and changes known at the last plan
   bool planning_ = false;                           // one flow asks, the others wait
   Signal planned_;

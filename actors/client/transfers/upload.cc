@@ -353,6 +353,9 @@ void Upload::learn_from(const Error& error, Block& block, GroupId group) {
     case Code::stale_map:
     case Code::denied:  // the grant has expired; the next plan brings another
       placement_.mark_stale(group);
+      // A plan can have more groups than a block has attempts, and all can be out of date.
+      if (!block.shunned.empty()) placement_.doubt_routes();
+      block.shunned.insert(group);
       break;
     case Code::busy:
     case Code::invalid:
