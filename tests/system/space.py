@@ -27,6 +27,11 @@ def gap(cluster):
     return max(full) - min(full)
 
 
+def nodes_of_unused_groups(cluster):
+    return {node for group in cluster.map()["groups"] if not group["used"]
+            for node in group["members"]}
+
+
 def fill(cluster, source, most=40):
     """Puts files until there is no room; returns their names, and what the last put said."""
     names = []
@@ -57,7 +62,9 @@ def a_full_cluster_grows_by_new_nodes(t):
     wait_until(lambda: gap(cluster) < 10 and "rebalance" not in cluster.ctl("tasks").out,
                "nodes within 10 % of each other", 300)
     t.note(f"within {gap(cluster):.0f} % after {time.monotonic() - began:.0f} s")
-    # It does not begin again.
+    # Groups without data return to a full node a moment after it reports room.
+    wait_until(lambda: nodes_of_unused_groups(cluster) == {1, 2, 3, 4}, "each node to get groups")
+    # The rebalance does not begin again.
     before = cluster.map()["groups"]
     time.sleep(15)
     check_equal([group["members"] for group in cluster.map()["groups"]],
