@@ -1,6 +1,7 @@
 """Full clusters: how they grow, and how removed files give their space back."""
 import os
 import time
+from collections import Counter
 from pathlib import Path
 
 from loop_disk import LoopDisk
@@ -27,9 +28,10 @@ def gap(cluster):
     return max(full) - min(full)
 
 
-def nodes_of_unused_groups(cluster):
-    return {node for group in cluster.map()["groups"] if not group["used"]
-            for node in group["members"]}
+def have_equal_shares(cluster):
+    """Whether all nodes are members of equally many groups."""
+    shares = Counter(node for group in cluster.map()["groups"] for node in group["members"])
+    return len(set(shares.values())) == 1
 
 
 def fill(cluster, source, most=40):
@@ -62,8 +64,8 @@ def a_full_cluster_grows_by_new_nodes(t):
     wait_until(lambda: gap(cluster) < 10 and "rebalance" not in cluster.ctl("tasks").out,
                "nodes within 10 % of each other", 300)
     t.note(f"within {gap(cluster):.0f} % after {time.monotonic() - began:.0f} s")
-    # Groups without data return to a full node a moment after it reports room.
-    wait_until(lambda: nodes_of_unused_groups(cluster) == {1, 2, 3, 4}, "each node to get groups")
+    # A node that was full gets its groups without data back only when it reports room.
+    wait_until(lambda: have_equal_shares(cluster), "each node to get its share of groups")
     # The rebalance does not begin again.
     before = cluster.map()["groups"]
     time.sleep(15)
