@@ -33,6 +33,7 @@ dfs_test_suite(client
   transfers/resume_test.cc
   transfers/slow_lines_test.cc
   transfers/spare_plan_test.cc
+  transfers/stale_groups_test.cc
   transfers/verify_test.cc
   LIBS dfs_session dfs_client dfs_sim_disk)
 dfs_test_suite(trees
