@@ -46,7 +46,10 @@ struct DigestList {
   uint64_t damaged = 0;         // blocks of any group on this node; the digests leave them out
   // When no group was named: the space of each class at the same moment. "" is the whole node.
   std::vector<ClassSpace> space = {};
-  DFS_MESSAGE(DigestList, epoch, digests, damaged, space)
+  // As in a heartbeat at the same moment. Older nodes send 0 for both.
+  uint64_t boot = 0;
+  uint64_t losses = 0;
+  DFS_MESSAGE(DigestList, epoch, digests, damaged, space, boot, losses)
 };
 struct GetDigests {
   std::vector<GroupId> groups;

@@ -148,6 +148,7 @@ dfs_library(dfs_monitor
   leader/arrivals.cc
   leader/denial_log.cc
   leader/examining.cc
+  leader/fill_witness.cc
   leader/freeing.cc
   leader/head_keeper.cc
   leader/judge_blocks.cc

@@ -80,6 +80,8 @@ void Copies::on(const Envelope& request, const GetDigests& wanted) {
   }
   DigestList list;
   list.epoch = membership_.epoch();
+  list.boot = membership_.boot();
+  list.losses = store_.losses();
   // The leader takes all used space beyond the digests for data of other programs.
   const VolumesStats stats = store_.stats(Transit::left_out);
   list.damaged = stats.sum.bad;

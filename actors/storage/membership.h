@@ -55,6 +55,7 @@ class Membership {
   const Identity& identity() const { return directories_.identity; }
   const OpenDirectories& directories() const { return directories_; }
   void forget_directory(const std::string& path) { directories_.forget(path); }
+  uint64_t boot() const { return boot_; }
   bool joined() const { return joined_; }
   bool is_joining() const { return joining_; }
   uint64_t joins_done() const { return joins_done_; }

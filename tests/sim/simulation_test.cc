@@ -96,6 +96,7 @@ TEST_SUITE("sim") {
       check_seed(seed);
     }
     check_seed(77242426000808);            // a block tried each group of an old plan, and gave up
+    check_seed(98380117001121);            // a fill trusted a source that had just lost its disk
     check_seed(1562, draw_mount_options);  // a fill took a damaged block for a deleted one
     check_seed(291, draw_bucket_options);  // a batch that outlasted its period ended all expiry
     check_seed(346, draw_mount_options);   // a block with a damaged header still counted as good

@@ -47,13 +47,13 @@ std::vector<FillSource> likely_sources(const FillGroup& request) {
   return any_complete(request.sources) ? request.sources : all_sources(request);
 }
 
-// Whether a source was complete when the fill began, and still is.
-bool has_trusted_source(const ClusterView& cluster, const GroupView& group,
-                        const FillGroup& request) {
-  const auto band = cluster.band_of(group);
-  return std::ranges::any_of(all_sources(request), [&](const FillSource& source) {
-    return source.complete && !band[source.slot].lacks(source.node);
+// Those that are still complete.
+std::vector<FillWitness> trusted(const ClusterView& cluster, std::vector<FillWitness> witnesses) {
+  std::erase_if(witnesses, [&](const FillWitness& witness) {
+    const GroupView* const slot = cluster.group(witness.group);
+    return slot == nullptr || slot->lacks(witness.source.node);
   });
+  return witnesses;
 }
 
 // Whether a live member has begun anew to lack blocks, as after a start with other disks.
@@ -121,14 +121,15 @@ bool Repairs::refresh(const Key& key, Fill& fill) {
   if (!is_worth_a_try(*group, fresh)) return false;
   FillGroup& request = fill.request;
   // One of those who had everything when it began must still be believed to.
-  const bool as_good =
-      !any_complete(all_sources(request)) || has_trusted_source(world_.cluster, *group, request);
+  const bool as_good = fill.witnesses.empty() || !trusted(world_.cluster, fill.witnesses).empty();
   const bool kept = request.epoch == group->epoch && same_places(request, fresh) && as_good;
   if (kept && request.as_of != 0) return true;
   request = std::move(fresh);
   request.group = key.first;
   request.epoch = group->epoch;
   request.as_of = world_.applied();
+  fill.witnesses =
+      witnesses_among(likely_sources(request), group->band(), world_.table, world_.members);
   fill.last = FillGroupReply();
   return true;
 }
@@ -293,7 +294,10 @@ void Repairs::take_answer(const Key& key, Fill& fill, const Result<Answer<FillGr
   // The node may still be at what another leader asked for; it begins anew when that is done.
   if (reply.as_of != fill.request.as_of || reply.epoch != fill.request.epoch) return;
   take_progress(fill, reply);
-  if (reply.state == FillState::done) return take_done(key, fill, reply);
+  if (reply.state == FillState::done) {
+    fill.finishing = true;
+    return scope_.spawn(take_done(key));
+  }
   if (reply.state != FillState::failed) return;
   world_.bus.log(Level::warn, "a fill failed",
                  {{"node", key.second}, {"group", key.first}, {"why", reply.why}});
@@ -309,10 +313,11 @@ void Repairs::take_progress(Fill& fill, const FillGroupReply& reply) {
   fill.last = reply;
 }
 
-void Repairs::take_done(const Key& key, Fill& fill, const FillGroupReply& reply) {
-  const GroupView* const group = world_.cluster.group(key.first);
-  const bool has_all = group != nullptr && reply.blocks_unreadable == 0 &&
-                       has_trusted_source(world_.cluster, *group, fill.request);
+Task<void> Repairs::take_done(Key key) {
+  Fill& fill = fills_.at(key);  // it stays while it is finishing
+  bool has_all = false;
+  if (fill.last.blocks_unreadable == 0)
+    has_all = DFS_AWAIT(is_any_unharmed(world_.calls, trusted(world_.cluster, fill.witnesses)));
   has_all ? finish(key, fill, false) : audit(key, fill);
 }
 

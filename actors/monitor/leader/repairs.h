@@ -19,6 +19,7 @@
 #include "actors/monitor/cluster/settings.h"
 #include "actors/monitor/cluster/symptom.h"
 #include "actors/monitor/leader/block_audit.h"
+#include "actors/monitor/leader/fill_witness.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"
 #include "broker/backoff.h"
@@ -72,6 +73,7 @@ class Repairs {
   struct Fill {
     uint64_t number = 0;
     FillGroup request;
+    std::vector<FillWitness> witnesses;
     std::string task;
     bool audited = false;    // it has ended on the node, and the table decides
     bool asking = false;     // an answer is awaited
@@ -159,7 +161,7 @@ class Repairs {
   Task<void> ask(Key key);
   void take_answer(const Key& key, Fill& fill, const Result<Answer<FillGroup>>& answer);
   void take_progress(Fill& fill, const FillGroupReply& reply);
-  void take_done(const Key& key, Fill& fill, const FillGroupReply& reply);
+  Task<void> take_done(Key key);
   void audit(const Key& key, Fill& fill);
   void take_audit(const AuditResult& result);
   void finish(const Key& key, Fill& fill, bool is_proven);

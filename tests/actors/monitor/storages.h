@@ -76,6 +76,10 @@ struct TestStorages : TestMonitor {
     } else if (sent.envelope.header.type == Type::GetDigests) {
       const auto request = decode<GetDigests>(sent.envelope.body);
       DigestList list;
+      if (!old.contains(node)) {
+        list.boot = nodes[node].boot + 2 * untold_starts.count(node);
+        list.losses = nodes[node].losses + untold_losses[node];
+      }
       for (const GroupId group : request->groups) {
         list.digests.push_back(digests.contains({node, group}) ? digests[{node, group}]
                                                                : Digest{group, 5, 50, 1, 2});
@@ -214,6 +218,9 @@ struct TestStorages : TestMonitor {
   std::set<Key> cramped_once;  // the next answer about this fill says so
   std::set<NodeId> bare;       // they list no block, but of the `intact` groups
   std::set<GroupId> intact;
+  std::map<NodeId, uint64_t> untold_losses;  // no heartbeat has them yet
+  std::set<NodeId> untold_starts;            // the same for their new boot
+  std::set<NodeId> old;                      // their digests have no boot and no losses
   int polls_needed = 2;
   uint32_t unreadable = 0;
   uint64_t last_limit = 0;

@@ -178,7 +178,10 @@ TEST_SUITE("storage") {
     REQUIRE(listed);
     REQUIRE(listed->blocks.size() == 1);
     CHECK(listed->blocks[0].bad);
-    CHECK(reply_as<DigestList>(*node.reply(node.ask(GetDigests{{5}})))->digests[0].blocks == 0);
+    const auto told = reply_as<DigestList>(*node.reply(node.ask(GetDigests{{5}})));
+    CHECK(told->digests[0].blocks == 0);
+    CHECK(told->losses == 1);
+    CHECK(told->boot != 0);
   }
 
   TEST_CASE("copies are read two at a time for whoever asks, until nobody waits any more") {

@@ -300,6 +300,19 @@ TEST_CASE("the leader fills a lacking slot from its siblings") {
   CHECK(test.run_until([&] { return test.is_whole(band); }));
 }
 
+TEST_CASE("siblings that a fill did not read do not vouch for it") {
+  Coded test;
+  const GroupId slot = test.put("/cold/f").groups[0];
+  const NodeId holder = test.map().groups[slot].members.front();
+  test.untold_losses[holder] = 1;
+  test.bare = {1, 2, 3, 4, 5, 6, 7};
+  REQUIRE(test.ask(ChangeNode{holder, NodeAction::drain}).ok());
+  test.run(30s);
+  CHECK(test.map().groups[slot].leaving == std::vector{holder});
+  test.bare = {};
+  CHECK(test.run_until([&] { return test.map().groups[slot].leaving.empty(); }));
+}
+
 TEST_CASE("a dead node's slots move to other hosts, and wait if there is none") {
   Coded test(6);
   const GroupId band = test.put("/cold/f").groups[0];

@@ -40,6 +40,36 @@ TEST_CASE("audit: a drain does not end when the new member could not get a block
   CHECK(test.groups_of(1) == had);
 }
 
+TEST_CASE("audit: a source counts only if it says after the fill that it has lost nothing") {
+  MonitorSettings settings = TestStorages::small();
+  settings.replicas = 1;
+  TestStorages test(settings);
+  test.join_all(2);
+  test.use_all("/f");
+  test.lose(1);  // the heads know this one
+  test.run(10s);
+  const size_t had = test.groups_of(1);
+  REQUIRE(had > 0);
+  test.bare = {2};  // so only the word of the source can make node 2 complete
+  size_t stay = had;
+  SUBCASE("it has lost nothing") {
+    stay = 0;
+  }
+  SUBCASE("it is too old to tell") {
+    test.old = {1};
+    stay = 0;
+  }
+  SUBCASE("no heartbeat has told of its loss") {
+    test.untold_losses[1] = 1;
+  }
+  SUBCASE("it has started again and has not joined") {
+    test.untold_starts = {1};
+  }
+  REQUIRE(test.ask(ChangeNode{1, NodeAction::drain}).ok());
+  test.run(30s);
+  CHECK(test.groups_of(1) == stay);
+}
+
 TEST_CASE("audit: a node that has each block is complete while the other holder is down") {
   TestStorages test;
   test.join_all(2);
