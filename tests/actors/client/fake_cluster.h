@@ -135,6 +135,7 @@ class FakeCluster {
   std::map<std::string, OpenFileReply> files;
   std::map<std::string, std::string> links;  // symbolic ones, and where they lead
   const WrappingKey pool_key{7, std::string(kKeyBytes, 'p')};
+  Duration plan_latency = {};
   std::vector<PlanFile> plans;
   std::vector<CommitFile> commits;
   std::vector<CommitFiles> small_commits;
@@ -342,7 +343,11 @@ class FakeCluster {
         if (!avoided) reply.groups.push_back(route);
       }
       if (reply.groups.empty()) reply.groups = cluster.groups;
-      answer(reply);
+      if (cluster.plan_latency == Duration::zero()) return answer(reply);
+      cluster.bus.after(cluster.plan_latency,
+                        [&client = cluster.client, late = FakeBus::answer(sent, reply)] {
+                          client.receive(late);
+                        });
     }
 
     // Whether a symbolic link is in the way, which is said then.

@@ -51,6 +51,7 @@ TEST_SUITE("client") {
 
   TEST_CASE("blocks wait for the plan that another block has asked for") {
     FakeCluster cluster(kLayoutGroupsMax, 2);
+    cluster.plan_latency = milliseconds(500);
     std::map<uint32_t, int> refusals;  // by block
     cluster.refuse_write = [&](NodeId, const WriteBlock& part) -> std::optional<Error> {
       if (part.epoch >= 11) return std::nullopt;
