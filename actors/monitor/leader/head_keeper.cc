@@ -77,15 +77,18 @@ bool HeadKeeper::is_spare(NodeId node, const Word& word) const {
          head_.cluster.server(node).rests_until_ms <= now_ms;
 }
 
-// The servers with the lowest numbers go first.
+// A chosen server goes first, because it may already be starting its head. Then come those with
+// the lowest numbers.
 std::vector<SpareServer> HeadKeeper::spares() const {
   std::vector<SpareServer> all;
   for (const auto& [node, word] : words_) {
     if (is_spare(node, word))
       all.push_back({node, machine_of(*head_.cluster.node(node)), word.asked.broker});
   }
-  std::ranges::stable_sort(
-      all, {}, [this](const SpareServer& spare) { return words_.at(spare.node).passed_over; });
+  std::ranges::stable_sort(all, {}, [this](const SpareServer& spare) {
+    const Word& word = words_.at(spare.node);
+    return std::pair(!word.chosen_since, word.passed_over);
+  });
   return all;
 }
 

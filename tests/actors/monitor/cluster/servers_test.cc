@@ -130,6 +130,17 @@ TEST_SUITE("monitor") {
     CHECK(monitor.keys_for(third).code() == Code::denied);
   }
 
+  TEST_CASE("servers: a spare that comes later does not take the place of a chosen one") {
+    InvitingMonitor monitor;
+    for (int i = 0; i < 3; ++i) monitor.add(monitor.invite(Welcome::head));
+    CHECK_FALSE(monitor.duty_of(2)->be_head);
+    CHECK(monitor.duty_of(3)->be_head);
+    CHECK(monitor.duty_of(2)->be_head);
+    CHECK_FALSE(monitor.duty_of(1)->be_head);
+    CHECK(monitor.keys_for(1).code() == Code::denied);
+    CHECK(monitor.duty_of(3)->be_head);
+  }
+
   TEST_CASE("servers: a spare that starts no head lets the next one try") {
     InvitingMonitor monitor;
     for (int i = 0; i < 3; ++i) monitor.add(monitor.invite(Welcome::head));
