@@ -112,7 +112,8 @@ class LossOfHeads {
     work_for(random_.between(seconds(1), seconds(25)), calm);
     if (archive_.archived() == 0 || random_.chance(0.4)) {
       end_harms();
-      work_for(seconds(12), calm);
+      // A keeper waits 20 s for an answer that the network has dropped.
+      work_for(seconds(options_.network.drop_probability > 0 ? 20 : 12), calm);
       work_for(random_.between(seconds(1), seconds(12)), true);
     }
     for (const std::string& fault : before_.faults) findings_.fault(fault);
