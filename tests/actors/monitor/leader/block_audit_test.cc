@@ -65,6 +65,11 @@ TEST_CASE("audit: a source counts only if it says after the fill that it has los
   SUBCASE("it has started again and has not joined") {
     test.untold_starts = {1};
   }
+  SUBCASE("it does not answer") {
+    test.bus.on_sent = [pass_on = test.bus.on_sent](const FakeBus::Sent& sent) {
+      if (sent.envelope.header.type != Type::GetDigests) pass_on(sent);
+    };
+  }
   REQUIRE(test.ask(ChangeNode{1, NodeAction::drain}).ok());
   test.run(30s);
   CHECK(test.groups_of(1) == stay);
