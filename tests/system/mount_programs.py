@@ -56,10 +56,15 @@ def mounted_tar_rsync_and_rm(t):
     mount, source = mounted(t), make_sources(t.path("tree"), 50_000 if t.full else 150)
     mount.run(f"""cd {source}; echo x > a; ln a b; ln -s a c; mkfifo d; truncate -s 9M e
         setfattr -n user.k -v v a; setfacl -m u:7:r e; tar cf ../tree.tar -C .. tree""")
-    run = work(mount, f"""tar xf {source}.tar; tar df {source}.tar
-        rsync -aHAXS {source}/ copy; rsync -aHAXS --checksum --itemize-changes {source}/ copy
-        rm -rf tree copy; ls -A""", "tree")
-    check_equal(run.out, "", "what differs, was copied again, or is left")
+    # The limit is there to find a program that hangs. At full size, all of them together need
+    # most of it on a busy machine. So each program has its own limit.
+    check_equal(work(mount, f"tar xf {source}.tar", "tree").out, "", "what tar says")
+    for script, what in (
+            (f"tar df {source}.tar", "what differs"),
+            (f"rsync -aHAXS {source}/ copy", "what rsync says"),
+            (f"rsync -aHAXS --checksum --itemize-changes {source}/ copy", "what was copied again"),
+            ("rm -rf tree copy; ls -A", "what is left")):
+        check_equal(mount.run(script, seconds=SECONDS_MAX).out, "", what)
 
 
 @test
