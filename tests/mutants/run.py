@@ -34,7 +34,7 @@ COPIED = ["CMakeLists.txt", "CMakePresets.json", "actors", "broker", "cli", "dep
 SUITE_SECONDS_MAX = 240  # a mutant may well make a test wait for ever
 PROGRAMS = ["dfs_tests", "dfs_sim"]
 # The tests of the source's form are not among them: they would catch a patch for a long line.
-TEST_FOLDERS = ["tests/actors", "tests/messages", "tests/sim"]
+TEST_FOLDERS = ["tests/actors", "tests/broker", "tests/messages", "tests/sim"]
 SEEDS = {"foresight": 100, "everything": 100, "codes": 100, "archive": 100, "vault": 100,
          "buckets": 100, "mounts": 200, "locks": 200, "group": 60, "cluster": 200, "servers": 60}
 
