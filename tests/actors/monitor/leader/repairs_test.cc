@@ -170,13 +170,22 @@ TEST_CASE("a log that takes nothing for a while is asked again at the next tick,
   TestStorages test(settings);
   test.join_all(2);
   test.use_all("/f");
-  // Nobody else has what these groups lack, so the log is asked at once.
+  // Nobody else has what these groups lack, so they need an audit and no fill.
   test.lose(2);
   REQUIRE(test.run_until([&] { return test.lacking_groups() > 0; }, 2s));
   test.bus.run_mode = FakeBus::RunMode::queued;
   for (int i = 0; i < 8; ++i) test.tell(MakeDir{"/full-" + std::to_string(i)});
-  test.bus.advance(2s);
+  for (int i = 0; i < 400; ++i) {  // five ticks, in which the nodes answer and the log stands still
+    test.bus.advance(5ms);
+    test.pump();
+  }
   CHECK(test.lacking_groups() > 0);
+  const auto refused = static_cast<size_t>(std::ranges::count_if(test.bus.logged, [](auto& line) {
+    return line.event == "the monitor's log took no command of the repair" &&
+           line.fields.at("type") == std::to_string(static_cast<int>(Type::SetFilled));
+  }));
+  CHECK(refused > 0);
+  CHECK(refused <= 6 * test.lacking_groups());  // each tick may ask once for each group
   test.bus.run_mode = FakeBus::RunMode::immediate;
   while (!test.bus.jobs.empty()) test.bus.run_job();
   CHECK(test.run_until([&] { return test.lacking_groups() == 0; }));
