@@ -1,9 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(zdfs VERSION 0.4.0 LANGUAGES CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+include(deploy/cmake/compiler.cmake)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # ZDFS has no modules, and CMake joins no files that it scans
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
@@ -40,8 +42,6 @@ endif()
 if(DFS_SANITIZE)
   add_compile_options(-fsanitize=${DFS_SANITIZE} -fno-omit-frame-pointer)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    # What this check puts before functions is no valid object code before coroutines (clang 14).
-    add_compile_options(-fno-sanitize=function)
     # The path is relative, so that all clones share one cache. ccache 4.7 knows only this name of
     # the option.
     file(RELATIVE_PATH unchecked ${CMAKE_BINARY_DIR} ${PROJECT_SOURCE_DIR}/tests/unchecked.txt)
@@ -53,6 +53,9 @@ if(DFS_FUZZ)
   set(sanitizers address,undefined)
   add_compile_options(-fsanitize=fuzzer-no-link,${sanitizers} -fno-sanitize-recover=undefined)
   add_link_options(-fsanitize=${sanitizers})
+endif()
+if(NOT DFS_CLIENT_ONLY AND NOT DFS_SANITIZE AND NOT DFS_FUZZ)
+  include(deploy/cmake/own_runtime.cmake)
 endif()
 
 # Paths below the source tree are hashed as relative ones, so that all clones share one cache.

@@ -6,9 +6,9 @@
 //     co_return info.size;
 //   }
 //
-// Rules that g++ 12 needs: wait for a call with DFS_AWAIT, never with a bare co_await; do not wait
-// inside a condition, ?: or an argument list; take parameters by value, or by references that
-// outlive the flow; write no lambda coroutine that captures.
+// Rules: wait for a call with DFS_AWAIT, never with a bare co_await; do not wait inside a
+// condition, ?: or an argument list; take parameters by value, or by references that outlive the
+// flow; write no lambda coroutine that captures.
 #pragma once
 
 #include <coroutine>
@@ -22,8 +22,8 @@
 #include "broker/bus.h"
 
 // Waits for a flow and gives its result. The lambda keeps the arguments out of the co_await
-// expression: there, g++ 12.2 destroys the members of a temporary aggregate twice. With
-// clang 14 a lambda cannot name a structured binding; give such a value a name of its own.
+// expression. So the temporaries of the call end before the wait, with every compiler, and they
+// take no room in the frame of the flow.
 #define DFS_AWAIT(...) (co_await [&] { return __VA_ARGS__; }())
 
 // Waits for a flow that gives a Result. Returns its error from the calling flow, or goes on.

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Installs the packages of Debian 12 or 13 that ZDFS is built from; asks nobody when all are there.
+# toolchain.sh provides the compiler, CMake and Node.js.
 #
 #   packages.sh            what building and running needs
 #   packages.sh --kube     what the program zdfs-kube needs besides
@@ -12,7 +13,7 @@
 set -euo pipefail
 
 build=(
-  g++ cmake ninja-build ccache pkg-config
+  libc6-dev binutils ninja-build ccache pkg-config ca-certificates
   libzmq3-dev cppzmq-dev libmsgpack-cxx-dev libspdlog-dev libcli11-dev doctest-dev
   librocksdb-dev libisal-dev libssl-dev libsodium-dev libjemalloc-dev libunistring-dev
   libedit-dev libmicrohttpd-dev libgnutls28-dev libexpat1-dev libfuse3-dev fuse3
@@ -25,18 +26,14 @@ first=(
   git flake8 mypy shellcheck clang-format
   python3-zmq python3-msgpack python3-crc32c python3-cryptography python3-fsspec python3-boto3
   python3-grpcio python3-protobuf python3-pip python3-setuptools python3-wheel python3-zstandard
-  acl adduser attr ca-certificates curl e2fsprogs iproute2 libseccomp2 man-db netbase openssl
+  acl adduser attr curl e2fsprogs iproute2 libseccomp2 man-db netbase openssl
   procps rsync systemd tzdata unzip zstd slapd ldap-utils oathtool python3-argon2
   patchelf busybox-static
 )
-# Debian's npm conflicts with a Node.js from elsewhere.
-if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
-  first+=(nodejs npm)
-fi
-tidy=(clang-tidy)
+tidy=(clang-tidy-22)
 browser=(chromium-headless-shell fonts-wqy-microhei)
 deeper=(
-  clang libclang-rt-dev lld lintian patch debootstrap time python3-yaml
+  g++ clang-22 libclang-rt-22-dev lld-22 lintian patch debootstrap time python3-yaml
   wget xfsprogs btrfs-progs tshark prometheus fio zsh fish default-jdk-headless
   samba samba-vfs-modules smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
   awscli s3cmd rclone restic litmus cadaver davfs2 postgresql zbar-tools

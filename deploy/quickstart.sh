@@ -50,6 +50,7 @@ step() { printf '\n== %s\n' "$*"; }
 
 step "Packages"
 "$here/packages.sh"
+PATH=$("$here/toolchain.sh"):$PATH
 
 # The first build takes about 32 minutes of a processor at 2 GHz, and its longest unit about one.
 step "Build (the first time, about $((32 / $(nproc) + 1)) min on this machine)"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Makes all files of a release in build/dist/, from a clean checkout. It needs root and debootstrap.
+# Makes all files of a release in build/dist/, from a clean checkout.
+# It needs root, debootstrap and micromamba.
 #
 #   release.sh            everything
 #   release.sh SYSTEM…    only the files of these systems, and those that fit all machines:
@@ -23,7 +24,7 @@ if [[ ${1:-} == --no-sources ]]; then
 fi
 all=(bookworm bookworm-arm64 trixie trixie-arm64)
 for argument in "$@"; do
-  [[ $argument != -h && $argument != --help ]] || exec sed -n '2,10s/^# \{0,1\}//p' "$0"
+  [[ $argument != -h && $argument != --help ]] || exec sed -n '2,11s/^# \{0,1\}//p' "$0"
   [[ " ${all[*]} " == *" $argument "* ]] || refuse "unknown system $argument; there are: ${all[*]}"
 done
 (($# > 0)) || set -- "${all[@]}"

@@ -1,6 +1,6 @@
 # Lists all messages as lines DFS_TYPE(Name, number): cmake -D ROOT=… -D OUTPUT=… -P type_list.cmake
 # It leaves OUTPUT alone if the list is the same, so nothing is compiled again.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 
 file(STRINGS ${ROOT}/messages/types.h types ENCODING UTF-8
   REGEX "^  [A-Z][A-Za-z0-9]* = [0-9][0-9][0-9]+,")

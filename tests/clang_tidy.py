@@ -15,6 +15,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+PROGRAM = "clang-tidy-22"
 CHECKS = ("use-after-move", "dangling-handle", "infinite-loop", "sizeof-expression",
           "string-constructor", "suspicious-memset-usage", "undefined-memory-manipulation",
           "unused-raii", "unused-return-value", "unhandled-self-assignment")
@@ -49,7 +50,14 @@ def shares_of(units: dict[tuple[str, ...], list[str]],
 
 @functools.cache
 def version() -> str:
-    return subprocess.check_output(["clang-tidy", "--version"], text=True).partition("\n")[0]
+    return subprocess.check_output([PROGRAM, "--version"], text=True).partition("\n")[0]
+
+
+@functools.cache
+def folder_of(compiler: str) -> Path:
+    """There clang finds the C++ library of this GCC."""
+    archive = subprocess.check_output([compiler, "-print-libgcc-file-name"], text=True)
+    return Path(archive.strip()).parent.resolve()
 
 
 @functools.cache
@@ -67,7 +75,8 @@ def check(command: tuple[str, ...], files: list[str], reported: set[str]) -> Non
         unit.writelines(f'#include "{os.path.abspath(name)}"\n' for name in files)
         unit.flush()
         done = subprocess.run(
-            ["clang-tidy", *OPTIONS, f"--line-filter={shown}", unit.name, "--", "-w", *flags],
+            [PROGRAM, *OPTIONS, f"--line-filter={shown}", unit.name, "--", "-w",
+             f"--gcc-install-dir={folder_of(command[0])}", *flags],
             env=os.environ | {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1"},  # fewer page faults
             capture_output=True, text=True, check=False)
     if done.returncode != 0:

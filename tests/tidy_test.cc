@@ -122,7 +122,7 @@ Complaints check_form(const Files& files) {
   return complaints;
 }
 
-// g++ 12 compiles a call inside a co_await expression wrongly: see broker/task.h.
+// A call stays outside of the co_await expression: see broker/task.h.
 Complaints check_awaits(const Files& files) {
   Complaints complaints;
   for (const SourceFile& file : files) {

@@ -17,7 +17,8 @@ jobs:
         with:
           persist-credentials: false
       - run: sudo apt-get update && sudo apt-get install -y debootstrap debian-archive-keyring
-      - run: sudo env DFS_TAG="$GITHUB_REF_NAME" deploy/release.sh
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo env PATH="$PATH" DFS_TAG="$GITHUB_REF_NAME" deploy/release.sh
       - run: tar -xzf build/dist/zdfs-*-x86_64.tar.gz && cd zdfs-*-x86_64 && ./dfsd --version
       - uses: actions/upload-artifact@v4
         with:

@@ -1,4 +1,4 @@
-# The toolchain for arm64 on a Debian for x86-64. deploy/release/build.sh installs its packages.
+# The toolchain for arm64 on a Debian for x86-64. deploy/release/build.sh installs it.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)

@@ -4,8 +4,10 @@
 #   docker run -v zdfs:/var/lib/zdfs -p 8080:8080 -p 9000:9000 zdfs
 FROM debian:bookworm AS build
 WORKDIR /zdfs
-COPY deploy/packages.sh deploy/packages.sh
-RUN deploy/packages.sh --kube
+COPY --from=mambaorg/micromamba /bin/micromamba /usr/local/bin/
+COPY deploy/packages.sh deploy/toolchain.sh deploy/
+RUN deploy/packages.sh --kube && deploy/toolchain.sh
+ENV PATH=/root/.cache/zdfs-toolchain/bin:$PATH
 COPY . .
 RUN cmake --preset release && \
     cmake --build --preset release --target dfsd dfsctl mount.zdfs zdfs-kube && \

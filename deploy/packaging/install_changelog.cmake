@@ -1,5 +1,5 @@
 # Writes the changelog that Debian demands of `package`. SOURCE_DATE_EPOCH sets its date.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 set(path $ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/share/doc/${package}/changelog)
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 file(WRITE ${path} "${package} (${version}) unstable; urgency=medium

@@ -1,6 +1,6 @@
 # Has `program`, dfsd or dfsctl, write its manual pages and completions.
 # In a cross build, `program` begins with an emulator.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 list(GET program -1 file)
 get_filename_component(name ${file} NAME)
 set(share $ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/share)

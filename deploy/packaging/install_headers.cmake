@@ -1,5 +1,5 @@
 # Copies the headers that a program needs from `source` to `target`: these, and what they include.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 set(wanted
   actors/client/ask.h
   actors/client/local_files.h

@@ -1,5 +1,5 @@
 # Copies the pages and pictures below `source` to `target`. They keep their folders, so links work.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 set(pages README.md)
 foreach(folder IN ITEMS actors broker cli deploy messages tests)
   file(GLOB_RECURSE found RELATIVE ${source} ${source}/${folder}/*.md)

@@ -24,7 +24,7 @@ update_system() {
 }
 
 install_packages() {
-  local package wanted=(patchelf)
+  local package wanted=(gcc patchelf)
   [[ $processor == amd64 ]] || wanted+=(crossbuild-essential-arm64 qemu-user)
   for package in $(deploy/packages.sh --kube --list); do
     if [[ $package == *-dev && $(apt-cache show "$package") != *"Architecture: all"* ]]; then
@@ -33,6 +33,12 @@ install_packages() {
     wanted+=("$package")
   done
   apt-get install -qq --no-install-recommends "${wanted[@]}" >/dev/null
+}
+
+install_toolchain() {
+  local flags=()
+  [[ $processor == amd64 ]] || flags=(--arm64)
+  PATH=$(deploy/toolchain.sh "${flags[@]}"):$PATH
 }
 
 build_programs() {
@@ -65,6 +71,7 @@ make_bundles() {
 
 update_system
 install_packages
+install_toolchain
 build_programs
 make_packages
 [[ $suite != bookworm ]] || make_bundles

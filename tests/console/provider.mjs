@@ -17,7 +17,7 @@ const [out, state_file, redirect] = process.argv.slice(2);
 const source = createRequire(join(out, "package.json")).resolve("oidc-provider");
 const { default: Provider } = await import(pathToFileURL(source));
 const state = () => JSON.parse(readFileSync(state_file, "utf8"));
-// A key object from the generator shares a lock with the generator. Node 20 deadlocks if the
+// A key object from the generator shares a lock with the generator. Node can deadlock if the
 // garbage collector frees the generator during an export. A key from PEM has its own lock.
 const new_key = () => createPrivateKey(generateKeyPairSync("rsa", {
   modulusLength: 2048,

@@ -9,7 +9,7 @@
 #   tests/console/run.sh --possible         only says whether all is installed
 #   ZDFS_URL=http://127.0.0.1:8080 … run.sh  with a gateway that runs; README.md says more
 #
-# Installs what is missing: Debian's Node.js and headless Chromium (as root, or with sudo) and, in
+# Installs what is missing: Node.js, Debian's headless Chromium (as root, or with sudo) and, in
 # build/console, packages of npm (the pictures go there, too).
 set -euo pipefail
 
@@ -24,17 +24,13 @@ if [ "${1:-}" = --possible ]; then
   exit 2
 fi
 
-if ! command -v node > /dev/null || ! command -v npm > /dev/null; then
-  "$here/../../deploy/packages.sh" --first
-fi
-# Later versions of Playwright send commands that Firefox ESR does not know.
-if ! grep -qs '"version": "1.64.1"' "$out/node_modules/playwright-core/package.json"; then
-  npm install --prefix "$out" --no-audit --no-fund --silent playwright-core@1.64.1 axe-core@4.14.1 \
-    eslint@9.9.1 globals@17.15.1
-fi
-# The provider for log-ins by OpenID Connect. Its next major version needs Node 22.
-if ! grep -qs '"version": "8.8.1"' "$out/node_modules/oidc-provider/package.json"; then
-  npm install --prefix "$out" --no-audit --no-fund --silent oidc-provider@8.8.1
+PATH=$("$here/../../deploy/toolchain.sh" --node):$PATH
+# oidc-provider is the provider for log-ins by OpenID Connect.
+wanted=(playwright-core@1.66.1 axe-core@4.14.2 oidc-provider@9.17.0
+  eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0)
+if [ "$(cat "$out/installed" 2> /dev/null)" != "${wanted[*]}" ]; then
+  npm install --prefix "$out" --no-audit --no-fund --silent "${wanted[@]}"
+  echo "${wanted[*]}" > "$out/installed"
 fi
 [ "${1:-}" != --install-node ] || exit 0
 

@@ -66,6 +66,7 @@ enter() {
 
 ((EUID == 0)) || refuse "needs root"
 command -v debootstrap >/dev/null || refuse "needs debootstrap"
+micromamba=$(command -v micromamba) || refuse "needs micromamba, which brings the compiler"
 unshare --mount true 2>/dev/null || refuse "needs a mount namespace"
 [[ ${1:-} != --possible ]] || exit 0
 
@@ -104,6 +105,7 @@ mkdir -p "${root%/*}" "$checkout/build/$suite"
   flock 9
   [[ -e $root/.whole ]] || make_system
   copy_network_settings
+  install --compare "$micromamba" "$root/usr/local/bin/micromamba"
 } 9>"$root.lock"
 
 exec unshare --mount --propagation private bash -euc \

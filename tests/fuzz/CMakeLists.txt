@@ -50,9 +50,7 @@ add_executable(fuzz_s3_formats
 target_link_libraries(fuzz_s3_formats PRIVATE dfs_messages sodium)
 # The linker drops the functions that need OpenSSL, which the fuzzer never calls.
 target_compile_options(fuzz_s3_formats PRIVATE -ffunction-sections)
-# clang 14 cannot assemble this check before the coroutines of http.cc.
-target_compile_options(fuzz_s3_formats PRIVATE -fno-sanitize=function)
-target_link_options(fuzz_s3_formats PRIVATE -fsanitize=fuzzer -fuse-ld=lld -Wl,--gc-sections)
+target_link_options(fuzz_s3_formats PRIVATE -fsanitize=fuzzer -Wl,--gc-sections)
 foreach(target IN ITEMS decode frames segment s3_chunks s3_formats)
   file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/corpus/${target})
 endforeach()

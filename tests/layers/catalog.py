@@ -62,8 +62,8 @@ BUILDS = {"release": RELEASE,
           "tsan": (build("tsan", "tsan", "dfsd dfsctl dfs_load test_broker"),),
           "fuzz": (build("fuzz", "fuzz", "all"),)}
 OTHER_BUILD = in_other_debian(
-    "build", f"deploy/packages.sh --first && {PRODUCT.command[-1]} {TEST_PROGRAMS}", counts=False,
-    builds=True)
+    "build", "deploy/packages.sh --first && PATH=$(deploy/toolchain.sh):$PATH && "
+    f"{PRODUCT.command[-1]} {TEST_PROGRAMS}", counts=False, builds=True)
 DIST = Piece("build-dist", "", ("deploy/release.sh", "--no-sources"), sources=("*",), counts=False,
              builds=True, possible=OTHER_BUILD.possible)
 USE_DIST = ("tarball", "arm64", "release_files")  # files of system tests

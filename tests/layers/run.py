@@ -94,6 +94,8 @@ def install(options: argparse.Namespace) -> None:
              *(["--release"] if options.release else [])]
     if subprocess.call(["deploy/packages.sh", *flags]) != 0:
         raise SystemExit("test.sh: packages are missing")
+    toolchain = subprocess.check_output(["deploy/toolchain.sh", "--node"], text=True)
+    os.environ["PATH"] = f"{toolchain.strip()}:{os.environ['PATH']}"
     # A test says that it is skipped if it lacks one of these tools.
     installers = [["tests/console/run.sh", "--install-node"]]
     if options.long:

@@ -37,7 +37,7 @@ TESTS_OF = {
     "cli/shell": "shell completion",
     "cli/terminal": "shell transcripts",
     "cli/views": "transcripts health",
-    "deploy/cmake": "building packages",
+    "deploy/cmake": "building packages toolchain",
     "deploy/helm": "kube_*",
     "deploy/manual": "*page* manual_commands transcripts",
     "deploy/packaging": "packages containers server_systemd",

@@ -162,7 +162,7 @@ class Workshop:
             return
         shutil.rmtree(self.sound, ignore_errors=True)
         self.must("configuring", ["cmake", "-S", self.source, "--preset", "release",
-                                  "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld"])
+                                  "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld -B/usr/lib/llvm-22/bin"])
         self.must("building", self.ninja(*PROGRAMS))
         shutil.copytree(os.path.join(self.build, "bin"), self.sound)
         whole.touch()

@@ -6,7 +6,7 @@ import sys
 
 from support import ROOT, Run, Skipped, check, check_equal, read_bytes, test, write_bytes
 
-PROJECT = b"""cmake_minimum_required(VERSION 3.25)
+PROJECT = b"""cmake_minimum_required(VERSION 4.4)
 project(small CXX)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_UNITY_BUILD ON)
@@ -61,8 +61,8 @@ def a_new_message_changes_only_the_list_of_messages(t):
 
 @test
 def clang_tidy_checks_a_file_until_it_passes_and_again_when_it_changes(t):
-    if not shutil.which("clang-tidy"):
-        raise Skipped("needs clang-tidy")
+    if not shutil.which("clang-tidy-22"):
+        raise Skipped("needs clang-tidy-22")
 
     def tidy(changes, wanted=0):
         for name, content in changes.items():

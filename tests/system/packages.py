@@ -73,6 +73,9 @@ def a_program_links_the_installed_library(t):
                 "--libs", "zdfs")
     check(os.path.exists(re.search(r"-I(\S+)", flags).group(1) + "/actors/client/session.h"),
           f"what pkg-config says: {flags}")
+    headers = glob.glob(f"{prefix}/include/zdfs/**/*.h", recursive=True)
+    run(compiler_of(build), "-std=c++20", "-fsyntax-only", f"-I{prefix}/include/zdfs",
+        *(f"-include{header}" for header in headers), f"{EXAMPLE}/example.cc")
 
     cluster = t.cluster(storages=2, secure=True)
     ada = Person(cluster, "ada")

@@ -43,7 +43,9 @@ def old_programs(commit):
           git -C "$0" archive {commit} | tar -x -C unpacked
           mv unpacked src
         fi
-        cmake -S src -B . -G Ninja -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=24
+        # The releases were built with Debian's compiler.
+        CXX=/usr/bin/g++ cmake -S src -B . -G Ninja \\
+          -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=24
         ninja -j2 dfsd dfsctl mount.zdfs"""
     with open(f"{folder}/lock", "wb") as lock:  # two tests need the same build
         fcntl.flock(lock, fcntl.LOCK_EX)

@@ -23,6 +23,7 @@ echo $name >> build/begun
 echo 1 passed, 0 failed"""
 STAND_INS = {
     "deploy/packages.sh": 'echo "$@" >> build/installed',
+    "deploy/toolchain.sh": 'echo "$PWD/bin"',
     "bin/cmake": "",
     "bin/ninja": "",
     "tests/system/kube_tools.sh": "",
