@@ -20,7 +20,7 @@ namespace dfs {
 namespace {
 
 bool is_listed(const std::vector<std::string>& list, const std::string& item) {
-  return std::ranges::find(list, item) != list.end();
+  return std::ranges::contains(list, item);
 }
 
 // During a change of the keys, the settings have the old key, then both, then the new one.
@@ -97,7 +97,7 @@ std::vector<std::string> KnownHeads::brokers() const {
 }
 
 bool is_head_address(const std::string& broker) {
-  return broker.starts_with("tcp://") && broker.find('#') == std::string::npos;
+  return broker.starts_with("tcp://") && !broker.contains('#');
 }
 
 std::string user_state_directory() {

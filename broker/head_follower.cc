@@ -14,7 +14,7 @@ bool is_service_of_heads(const std::string& to) {
 }
 
 bool has_link(const std::vector<Link>& links, const Link& link) {
-  return std::ranges::find(links, link) != links.end();
+  return std::ranges::contains(links, link);
 }
 
 }  // namespace

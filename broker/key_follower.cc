@@ -39,18 +39,18 @@ bool KeyFollower::trust(const std::vector<std::string>& keys) {
 
 const std::string& KeyFollower::key_for(const Link& link, size_t turn) const {
   const auto known = accepted_.find(link);
-  const bool is_trusted = known != accepted_.end() && std::ranges::count(keys_, known->second) > 0;
+  const bool is_trusted = known != accepted_.end() && std::ranges::contains(keys_, known->second);
   return is_trusted ? known->second : keys_[turn % keys_.size()];
 }
 
 void KeyFollower::accepted(const Link& link, const std::string& key) {
-  if (std::ranges::count(bus_.brokers(), link) > 0) accepted_[link] = key;
+  if (std::ranges::contains(bus_.brokers(), link)) accepted_[link] = key;
 }
 
 void KeyFollower::refused(const Link& link) {
   accepted_.erase(link);
   const Link greeter = greeter_beside(link);
-  if (!found_ || greeter.empty() || std::ranges::count(bus_.brokers(), link) == 0) return;
+  if (!found_ || greeter.empty() || !std::ranges::contains(bus_.brokers(), link)) return;
   const auto [place, is_new] = questions_.try_emplace(greeter);
   if (!is_new && bus_.now() - place->second.asked < kAskAgain) return;
   // The bus is in the middle of its connections now, and must not get a new one.

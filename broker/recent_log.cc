@@ -49,13 +49,13 @@ constexpr std::string_view kPublicFailures[] = {"Address already in use",
                                                 "unavailable"};
 
 std::string public_value(const LogField& field) {
-  if (std::ranges::count(kPublicNumbers, field.key) != 0 &&
+  if (std::ranges::contains(kPublicNumbers, field.key) &&
       field.value.find_first_not_of("0123456789") == std::string::npos) {
     return field.value;
   }
   if (field.key != "why" && field.key != "error") return "-";
   for (const std::string_view words : kPublicFailures) {
-    if (field.value.find(words) != std::string::npos) return json_quote(words);
+    if (field.value.contains(words)) return json_quote(words);
   }
   return "-";
 }

@@ -56,7 +56,7 @@ bool is_blank(std::string_view character) {
 }
 
 bool is_curly_quote(std::string_view character) {
-  return std::find(kCurlyQuotes.begin(), kCurlyQuotes.end(), character) != kCurlyQuotes.end();
+  return std::ranges::contains(kCurlyQuotes, character);
 }
 
 Error no_text(const std::string& why) {

@@ -17,7 +17,7 @@ constexpr std::string_view kNarrowingOptions[] = {
     "--lasts", "--older-than", "--policy",  "--set",   "--user",        "--uses"};
 
 Option filled_if_narrowing(const std::string& name, CLI::Option* option) {
-  if (std::ranges::count(kNarrowingOptions, std::string_view(name)) == 0) return Option(option);
+  if (!std::ranges::contains(kNarrowingOptions, std::string_view(name))) return Option(option);
   return Option(option).check([](const std::string& text) {
     return std::string(text.empty() ? "it is empty; give it a value, or leave it out" : "");
   });

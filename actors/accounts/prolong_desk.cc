@@ -12,7 +12,7 @@ namespace {
 // No revocation names the ticket of a role, or that of a session that the heads have forgotten.
 bool still_has_rights_of(const UserRow& user, const Ticket& ticket) {
   const auto is_member = [&](uint32_t gid) {
-    return gid == user.gid || std::ranges::count(user.groups, gid) > 0;
+    return gid == user.gid || std::ranges::contains(user.groups, gid);
   };
   return user.uid == ticket.uid && !user.locked && !user.left &&
          (user.role == Role::admin || ticket.role != Role::admin) && is_member(ticket.gid) &&

@@ -69,7 +69,7 @@ void Archiver::appoint() {
   wanted_ = chosen.size();
   std::erase_if(keepers_, [&](const auto& each) {
     const NodeView* const view = view_of(each.first);
-    return std::ranges::count(chosen, each.first) == 0 || view->state != NodeState::up ||
+    return !std::ranges::contains(chosen, each.first) || view->state != NodeState::up ||
            view->endpoint != each.second.node().endpoint();
   });
   size_t working = 0;

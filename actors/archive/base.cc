@@ -66,7 +66,7 @@ Result<void> BaseUnpacker::add(const Record& record) {
   if (record.head.kind != RecordKind::file) return {};
   if (!file_ || record.head.name != name_) {
     name_ = record.head.name;
-    if (name_.empty() || name_.starts_with('.') || name_.find('/') != std::string::npos) {
+    if (name_.empty() || name_.starts_with('.') || name_.contains('/')) {
       return {Code::corrupt, "it names a file outside of the table"};
     }
     DFS_VALUE(file_, disk_.open(directory_ + "/" + name_, {.create = true}));

@@ -15,7 +15,7 @@ std::vector<const NodeView*> choose_among(const ClusterMap& map, const std::set<
   std::vector<const NodeView*> chosen;
   const auto add = [&](const auto& fits) {
     for (const NodeView& node : map.nodes) {
-      const bool taken = std::ranges::count(chosen, &node) > 0;
+      const bool taken = std::ranges::contains(chosen, &node);
       if (chosen.size() < kCopies && !taken && fits(node)) chosen.push_back(&node);
     }
   };
@@ -24,7 +24,7 @@ std::vector<const NodeView*> choose_among(const ClusterMap& map, const std::set<
            (is_up(&node) || !only_up);
   };
   add([&](const NodeView& node) {
-    return is_good(node) && std::ranges::count(chosen, node.host, &NodeView::host) == 0;
+    return is_good(node) && !std::ranges::contains(chosen, node.host, &NodeView::host);
   });
   add(is_good);
   add([](const NodeView& node) { return is_up(&node); });

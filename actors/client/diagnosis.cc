@@ -53,7 +53,7 @@ Diagnoses diagnose_findings(const ClusterStatus& status) {
          each.step + (each.command.empty() ? "" : " See: " + each.command), each.id, each.details});
   }
   if (status.health != "ok" &&
-      std::ranges::count(found, Severity::problem, &Diagnosis::severity) == 0) {
+      !std::ranges::contains(found, Severity::problem, &Diagnosis::severity)) {
     found.push_back(problem("the cluster is " + status.health + ": " + status.reason,
                             "see dfsctl cluster status and dfsctl tasks"));
   }

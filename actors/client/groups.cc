@@ -24,7 +24,7 @@ Task<Result<std::vector<uint32_t>>> group_numbers(Client& client, std::vector<st
       }
       gid = found.groups.front().gid;
     }
-    if (std::ranges::count(gids, gid) == 0) gids.push_back(gid);
+    if (!std::ranges::contains(gids, gid)) gids.push_back(gid);
   }
   co_return gids;
 }

@@ -21,7 +21,7 @@ Task<Result<std::string>> move_former_home(Client& client, std::string user, boo
   if (!former && is_retryable(former.code())) co_return former.error();
   if (!former || former->uids.empty()) co_return std::string();
   DFS_AWAIT_VALUE(const InodeInfo there, client.stat(home));
-  if (!any_owner && std::ranges::count(former->uids, there.uid) == 0) co_return std::string();
+  if (!any_owner && !std::ranges::contains(former->uids, there.uid)) co_return std::string();
   for (int attempt = 1; attempt <= kFormerNamesTried; ++attempt) {
     const std::string aside = home + "~" + std::to_string(there.uid) +
                               (attempt == 1 ? "" : "." + std::to_string(attempt));

@@ -29,7 +29,7 @@ Task<void> hand_lead_over(Client& client, MaintenanceReply& reply) {
   for (int tries = 0; tries < kHandOverTries; ++tries) {
     const Result<TransferLeadReply> moved = DFS_AWAIT(client.transfer_lead(reply.successor));
     if (moved) reply.leader = moved->leader;
-    if (std::ranges::count(reply.heads, reply.leader) == 0) co_return;
+    if (!std::ranges::contains(reply.heads, reply.leader)) co_return;
     if (!moved) failure = " (" + moved.error().text + ")";
   }
   reply.warning += (reply.warning.empty() ? "" : "; ") +

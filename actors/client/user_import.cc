@@ -132,7 +132,7 @@ class ImportPlanner {
       if (!seen.insert(key).second) continue;
       if (const auto known = groups_.find(key); known != groups_.end()) {
         const GroupName& group = known->second;
-        if (std::ranges::count(has, group.gid) == 0) step.wanted.groups.push_back(group.group);
+        if (!std::ranges::contains(has, group.gid)) step.wanted.groups.push_back(group.group);
       } else if (key == folded_name(step.wanted.user)) {
         continue;  // each user has a private group
       } else if (spellings_.contains(key) || steps_.contains(key)) {

@@ -12,11 +12,11 @@ inline constexpr const char* kHangingDiskJob = "hanging-disk";
 inline constexpr const char* kSlowDiskJob = "slow-disk";
 
 inline bool has_hanging_disk(const Heartbeat& heartbeat) {
-  return std::ranges::count(heartbeat.jobs, kHangingDiskJob, &NodeJob::kind) > 0;
+  return std::ranges::contains(heartbeat.jobs, kHangingDiskJob, &NodeJob::kind);
 }
 
 inline bool has_slow_disk(const Heartbeat& heartbeat) {
-  return std::ranges::count(heartbeat.jobs, kSlowDiskJob, &NodeJob::kind) > 0;
+  return std::ranges::contains(heartbeat.jobs, kSlowDiskJob, &NodeJob::kind);
 }
 
 }  // namespace dfs

@@ -101,7 +101,7 @@ Task<void> NodeProbe::knock(std::map<NodeId, std::string> doors) {
   for (const auto& [node, door] : doors) {
     const auto probed = nodes_.find(node);
     if (probed == nodes_.end() || door_of(probed->second.endpoint) != door) continue;
-    probed->second.closed = std::ranges::count(facts->closed, door) != 0;
+    probed->second.closed = std::ranges::contains(facts->closed, door);
   }
 }
 

@@ -58,7 +58,7 @@ class Bundler {
     constexpr std::string_view kFrom = "} from \"./";
     const size_t from = statement.find(kFrom);
     if (!statement.starts_with("import {") || from == statement.npos ||
-        !statement.ends_with("\";") || statement.find(" as ") != statement.npos) {
+        !statement.ends_with("\";") || statement.contains(" as ")) {
       return refusal(path, "has an import of another form: " + std::string(statement));
     }
     std::string other(statement.substr(from + kFrom.size()));

@@ -60,8 +60,7 @@ Result<void> MemberRelay::put_bytes_in(SliceList& list, uint64_t bytes_max) {
     }
   }
   std::erase_if(list.objects, [&](const ObjectView& object) {
-    return std::ranges::find(list.slices, object.layout.object, &SliceView::object) ==
-           list.slices.end();
+    return !std::ranges::contains(list.slices, object.layout.object, &SliceView::object);
   });
   return outcome;
 }

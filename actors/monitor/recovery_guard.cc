@@ -21,7 +21,7 @@ bool changes_users_or_locks(Type type) {
                                Type::ListGroups,    Type::BeginOidcLogIn, Type::FinishOidcLogIn,
                                Type::ExportPeople,  Type::AssumeWebRole,  ProlongTicket::kType,
                                ListPolicies::kType, ListHolders::kType,   GetHeldPolicies::kType};
-  return std::ranges::count(kLooking, type) == 0;
+  return !std::ranges::contains(kLooking, type);
 }
 
 }  // namespace

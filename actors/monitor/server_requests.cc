@@ -59,7 +59,7 @@ Result<std::vector<Blob>> former_gateway_keys(Rows& rows, const Server& server,
   for (const std::string& secret : sealing_keys_of(keys).others()) {
     const RetiredSealingKey* const retired =
         row ? row->find_retired(sealing_id_of(secret)) : nullptr;
-    if (retired == nullptr || std::ranges::count(keys.cluster_keys, retired->cluster_key) > 0)
+    if (retired == nullptr || std::ranges::contains(keys.cluster_keys, retired->cluster_key))
       valid.push_back(gateway_key_by(secret, server));
   }
   return valid;

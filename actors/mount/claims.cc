@@ -33,7 +33,7 @@ bool Claims::are_needed(const Caller& as) const {
 bool Claims::is_outside_group(uint32_t pid, const Caller& as, uint32_t gid, uint32_t owner) const {
   if (gid == as.gid) return false;
   const Credentials caller = common_.kernel.credentials_of(pid, as.uid, owner);
-  return caller.is_known && !caller.acts_as_owner && std::ranges::count(caller.groups, gid) == 0;
+  return caller.is_known && !caller.acts_as_owner && !std::ranges::contains(caller.groups, gid);
 }
 
 void Claims::add(Caller& as, Claim claim) const {

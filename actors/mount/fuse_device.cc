@@ -71,7 +71,7 @@ bool may_replace_work(uint32_t opcode) {
   constexpr uint32_t kChanges[] = {
       FUSE_WRITE,  FUSE_SETATTR, FUSE_SETXATTR, FUSE_REMOVEXATTR, FUSE_UNLINK,         FUSE_RMDIR,
       FUSE_RENAME, FUSE_RENAME2, FUSE_CREATE,   FUSE_FALLOCATE,   FUSE_COPY_FILE_RANGE};
-  return std::ranges::count(kChanges, opcode) > 0;
+  return std::ranges::contains(kChanges, opcode);
 }
 
 // The first answers after a cut may come before the news that the session has ended.

@@ -17,7 +17,7 @@ std::string_view last_name(const At& at) {
 
 template <class T>
 void add_once(std::vector<T>& all, T one, size_t limit) {
-  if (all.size() < limit && std::find(all.begin(), all.end(), one) == all.end()) {
+  if (all.size() < limit && !std::ranges::contains(all, one)) {
     all.push_back(std::move(one));
   }
 }
@@ -248,7 +248,7 @@ bool KernelNames::may_be_below(Ino ino, Ino directory, Ino root) const {
 }
 
 bool KernelNames::is_on_way(uint32_t pid, const Name& name) const {
-  return is_suspect(name) && std::ranges::count(name.spared, pid) == 0;
+  return is_suspect(name) && !std::ranges::contains(name.spared, pid);
 }
 
 void KernelNames::add_way(uint32_t pid, Ino ino, std::vector<CachedName>& way) const {
@@ -261,7 +261,7 @@ void KernelNames::add_way(uint32_t pid, Ino ino, std::vector<CachedName>& way) c
         add_once(way, {name.directory, name.text, inode->first}, kCachedNamesMax);
       }
       // The thread uses a spared name only after a look-up, which checks the names above it.
-      if (std::ranges::count(name.spared, pid) > 0) continue;
+      if (std::ranges::contains(name.spared, pid)) continue;
       if (name.present || is_suspect(name)) add_once(reached, name.directory, kCachedNamesMax);
     }
   }

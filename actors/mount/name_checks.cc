@@ -59,7 +59,7 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, In
     // Nor would any request follow a rename from an outdated name of this file.
     const bool has_outdated_name =
         found && found->info.type == FileType::file &&
-        std::ranges::count(outdated, found->info.ino, &CachedName::ino) > 0;
+        std::ranges::contains(outdated, found->info.ino, &CachedName::ino);
     // In link("f", "f") only the place of the look-up is unknown, and the call is no rename.
     SystemCall whole = SystemCall::other;
     if (has_outdated_name) whole = DFS_AWAIT(common_.kernel.call_of(pid));
@@ -83,7 +83,7 @@ Task<Result<std::vector<CachedName>>> NameChecks::refuse(uint32_t pid, Subjects 
                                                          std::vector<CachedName> outdated) {
   // This mount itself may have changed a name while the request was on its way.
   std::vector<CachedName> way = way_of(pid, subjects);
-  std::erase_if(outdated, [&](const auto& name) { return std::ranges::count(way, name) == 0; });
+  std::erase_if(outdated, [&](const auto& name) { return !std::ranges::contains(way, name); });
   if (outdated.empty()) co_return way;
   for (const CachedName& name : outdated) {
     names_.contend(name);
@@ -114,7 +114,7 @@ Task<void> NameChecks::expire_spared(uint32_t pid, Ino ino) {
   const std::vector<CachedName> checked = way_of(pid, {ino});
   const std::vector<CachedName> names = names_.aliases_of({0, "", ino});
   for (const CachedName& name : names) {
-    if (std::ranges::count(checked, name) > 0 || !names_.must_expire(name)) continue;
+    if (std::ranges::contains(checked, name) || !names_.must_expire(name)) continue;
     DFS_AWAIT(common_.wait_at_most(kExpiryWait, expire(name)));
   }
 }

@@ -134,10 +134,10 @@ Task<Result<StatReply>> PastTree::ask_attributes(Who who, Node node, uint32_t ri
 // `ls -l` asks each file for attributes that it does not have.
 Task<Result<bool>> PastTree::has_xattr(Who who, Node node, std::string name) {
   if (const auto known = known_.find(node); known != known_.end()) {
-    if (const auto& names = known->second.xattrs) co_return std::ranges::count(*names, name) > 0;
+    if (const auto& names = known->second.xattrs) co_return std::ranges::contains(*names, name);
   }
   DFS_AWAIT_VALUE(const StatReply found, ask_attributes(who, node, 0));
-  co_return std::ranges::count(found.xattrs, name) > 0;
+  co_return std::ranges::contains(found.xattrs, name);
 }
 
 // For a file handle of open_by_handle_at(2).

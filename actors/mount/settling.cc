@@ -54,7 +54,7 @@ std::vector<std::string> FileSystem::troubles() const {
     const auto pool = stall.error().cause.find("pool");
     const std::string whose = pool == stall.error().cause.end() ? "" : " " + pool->second;
     const std::string text = "writes wait for the pool" + whose + ": " + stall.error().text;
-    if (std::ranges::count(all, text) == 0) all.push_back(text);
+    if (!std::ranges::contains(all, text)) all.push_back(text);
   }
   return all;
 }

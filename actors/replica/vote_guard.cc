@@ -57,7 +57,7 @@ void VoteGuard::on(const AskLogPosition& question) {
 
 void VoteGuard::on(const LogPosition& answer) {
   if (number_ == 0 || answer.number != number_) return;
-  if (std::ranges::count(seat_.core().members().members, answer.from, &Member::id) == 0) return;
+  if (!std::ranges::contains(seat_.core().members().members, answer.from, &Member::id)) return;
   const auto [witness, is_new] = witnesses_.try_emplace(answer.from);
   // The terms of later answers began after this start, as far as that member is concerned.
   if (is_new) {

@@ -81,7 +81,7 @@ OwnPlace choose_address(LocalNetwork network, const OwnPlace& former,
   const auto best = std::bind_front(best_address, std::cref(network), std::cref(former));
   const auto is_own = [&](const std::string& host) {
     return host == former.host ||
-           std::ranges::count(network.addresses, host, &InterfaceAddress::host) > 0;
+           std::ranges::contains(network.addresses, host, &InterfaceAddress::host);
   };
   const auto is_beside_a_head = [&](const InterfaceAddress& own) {
     return std::ranges::any_of(heads, [&](const std::string& head) {

@@ -17,7 +17,7 @@ struct InterfaceAddress {
 };
 
 inline bool is_ipv6_host(const std::string& host) {
-  return host.find(':') != std::string::npos;
+  return host.contains(':');
 }
 
 struct LocalNetwork {

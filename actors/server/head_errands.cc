@@ -40,7 +40,7 @@ Task<Result<RestorePhase>> restore_phase(Client& client) {
 
 Task<Result<bool>> is_listed(Client& client, MemberId id) {
   DFS_AWAIT_VALUE(const HeadList list, ask_monitor(client, ListHeads{}));
-  co_return std::ranges::count(list.heads, id, &HeadStatus::head) > 0;
+  co_return std::ranges::contains(list.heads, id, &HeadStatus::head);
 }
 
 }  // namespace dfs::server

@@ -16,7 +16,7 @@ constexpr size_t kRumoursMax = 8;
 
 // Only such an address goes to a socket. What follows a '#' could switch the encryption off.
 bool is_plain_broker(const std::string& broker) {
-  return broker.size() <= kAddressBytesMax && broker.find('#') == std::string::npos &&
+  return broker.size() <= kAddressBytesMax && !broker.contains('#') &&
          !port_beside(broker, kGreeterPort).empty();
 }
 
@@ -39,7 +39,7 @@ std::vector<std::string> HeadSearch::servers() const {
 
 void HeadSearch::note_head(const std::string& broker) {
   const bool is_new =
-      broker != life_.broker() && std::ranges::count(life_.card().brokers, broker) == 0;
+      broker != life_.broker() && !std::ranges::contains(life_.card().brokers, broker);
   if (is_new && is_plain_broker(broker) && rumours_.size() < kRumoursMax) rumours_.insert(broker);
 }
 
@@ -65,7 +65,7 @@ Task<void> HeadSearch::ask(std::string server) {
   asked_.erase(server);
   if (!answer) co_return;
   const ServerList& list = answer->message;
-  if (std::ranges::count(list.heads, life_.broker()) > 0) informed_.insert(server);
+  if (std::ranges::contains(list.heads, life_.broker())) informed_.insert(server);
   for (const std::string& head : list.heads) note_head(head);
   note_servers(list.servers);
 }

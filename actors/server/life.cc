@@ -211,7 +211,7 @@ void Life::follow(const ServerDuty& duty) {
   } else {
     if (encode(card_) != encode(duty.card)) want(Step::publish_card);
     if (door_key_ != duty.gateway_key &&
-        std::ranges::count(duty.former_gateway_keys, door_key_) == 0)
+        !std::ranges::contains(duty.former_gateway_keys, door_key_))
       anew_when_saved_ = "the gateway of this server has a new key";
   }
   remember(duty);

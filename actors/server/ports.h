@@ -37,7 +37,7 @@ inline std::vector<std::string> known_brokers(const std::vector<std::string>& so
   std::vector<std::string> known;
   for (const auto* list : {&some, &more}) {
     for (const std::string& broker : *list) {
-      if (broker != own && std::ranges::count(known, broker) == 0) known.push_back(broker);
+      if (broker != own && !std::ranges::contains(known, broker)) known.push_back(broker);
     }
   }
   return known;

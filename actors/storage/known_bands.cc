@@ -51,7 +51,7 @@ Result<CodedRoute> band_to_write(Membership& membership, const WriteBlock& first
   }
   std::erase_if(route.members, [&](const GroupMember& member) {
     return member.leaving || (member.node != membership.identity().node &&
-                              std::ranges::count(first.chain, member.node, &ChainNode::node) == 0);
+                              !std::ranges::contains(first.chain, member.node, &ChainNode::node));
   });
   const PoolView& pool = *find_pool(membership.map().pools, membership.group(route.group)->pool);
   const uint32_t needed = pool.redundancy().nodes_for(pool.min_copies);

@@ -96,7 +96,7 @@ bool holds_rows(const std::string& path) {
 }
 
 bool is_manifest(const std::string& path) {
-  return path.find("/MANIFEST-") != std::string::npos;
+  return path.contains("/MANIFEST-");
 }
 
 // A file of rows keeps to itself that a write failed, since RocksDB goes on writing to it. The

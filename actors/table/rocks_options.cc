@@ -102,7 +102,7 @@ rocksdb::Options options_of(const RocksTableSettings& settings) {
   options.wal_bytes_per_sync = 1 << 20;
 
   const auto known = rocksdb::GetSupportedCompressions();
-  const bool lz4 = std::find(known.begin(), known.end(), rocksdb::kLZ4Compression) != known.end();
+  const bool lz4 = std::ranges::contains(known, rocksdb::kLZ4Compression);
   options.compression = lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
 
   options.stats_dump_period_sec = 0;

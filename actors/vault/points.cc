@@ -66,7 +66,7 @@ Result<FoundPoint> PointReader::find(int64_t until_ms, uint64_t timeline) {
                     "deleted. In a bucket with versions, remove the delete markers"
               : "there is no vault at " + store_.address() + "; check the kit and the endpoint"};
   }
-  if (timeline != 0 && std::ranges::count(points_, timeline, &VaultPoint::writer) == 0) {
+  if (timeline != 0 && !std::ranges::contains(points_, timeline, &VaultPoint::writer)) {
     return Error{Code::not_found, "the vault " + store_.address() + " has no timeline " +
                                       std::to_string(timeline) + "; its last one is " +
                                       std::to_string(points_.back().writer)};

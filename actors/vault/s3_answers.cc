@@ -155,7 +155,7 @@ Error error_of_answer(const S3Address& address, const S3Call& call, long status,
   }
   if (may_pass(call, status, code)) return {Code::unavailable, said};
   if (code == "RequestTimeTooSkewed") return {Code::denied, said + "; set the clock of the head"};
-  if ((code + message).find("uota") != std::string::npos) {
+  if ((code + message).contains("uota")) {
     return {Code::denied, said + "; the bucket is full, so raise its quota"};
   }
   if (status == 401 || status == 403) {

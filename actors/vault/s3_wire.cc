@@ -20,7 +20,7 @@ bool is_letter_or_digit(char c) {
 
 bool has_only(std::string_view text, std::string_view signs) {
   return std::ranges::all_of(
-      text, [signs](char c) { return is_letter_or_digit(c) || signs.find(c) != signs.npos; });
+      text, [signs](char c) { return is_letter_or_digit(c) || signs.contains(c); });
 }
 
 bool is_visible(char c) {
@@ -49,7 +49,7 @@ Result<void> parse_address(std::string_view text, S3Address& address) {
   text.remove_prefix(kScheme.size());
   while (text.ends_with('/')) text.remove_suffix(1);
   const std::string path = "/" + std::string(text) + "/";
-  const auto has = [&path](const char* part) { return path.find(part) != path.npos; };
+  const auto has = [&path](const char* part) { return path.contains(part); };
   if (!has_only(text, "-_./") || has("//") || has("/./") || has("/../")) return wrong;
   address.bucket = text.substr(0, text.find('/'));
   address.prefix = path.substr(address.bucket.size() + 2);

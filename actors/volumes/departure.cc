@@ -27,7 +27,7 @@ Result<void> check_rest(const ClusterStatus& status, const std::vector<NodeId>& 
   std::set<std::string> machines;
   uint64_t room = 0;
   for (const NodeStatus& node : status.nodes) {
-    const bool stays = std::ranges::count(leaving, node.view.node) == 0;
+    const bool stays = !std::ranges::contains(leaving, node.view.node);
     if (!stays || node.view.state != NodeState::up || node.view.standing != NodeStanding::in)
       continue;
     machines.insert(node.view.host);

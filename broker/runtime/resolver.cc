@@ -78,19 +78,19 @@ HostPort HostPort::of(const std::string& endpoint) {
   HostPort place{rest.substr(0, colon), rest.substr(colon + 1)};
   if (place.host.starts_with('[') && place.host.ends_with(']')) {
     place.host = place.host.substr(1, place.host.size() - 2);
-  } else if (place.host.find(':') != std::string::npos) {
+  } else if (place.host.contains(':')) {
     return {};  // where the address ends, and the port begins, nobody can tell
   }
   return place;
 }
 
 std::string HostPort::endpoint() const {
-  const bool brackets = host.find(':') != std::string::npos;
+  const bool brackets = host.contains(':');
   return std::string(kTcp) + (brackets ? "[" + host + "]" : host) + ":" + port;
 }
 
 bool is_ipv6(const std::string& endpoint) {
-  return HostPort::of(endpoint).host.find(':') != std::string::npos;
+  return HostPort::of(endpoint).host.contains(':');
 }
 
 bool is_loopback(const std::string& endpoint) {
@@ -119,7 +119,7 @@ Result<std::vector<std::string>> numbers_of(const std::string& endpoint) {
       continue;
     }
     const std::string number = HostPort{host.data(), port}.endpoint();
-    if (std::find(numbers.begin(), numbers.end(), number) == numbers.end()) {
+    if (!std::ranges::contains(numbers, number)) {
       numbers.push_back(number);
     }
   }

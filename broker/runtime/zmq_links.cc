@@ -167,7 +167,7 @@ Result<std::string> ZmqBus::key_for(const Link& link, const LinkParts& parts) {
 void ZmqBus::begin_with_keys() {
   const std::vector<std::string>& given = settings_.security->cluster_keys;
   std::function<void()> on_successor;
-  if (std::ranges::count(given, settings_.security->own.public_key) == 0) {
+  if (!std::ranges::contains(given, settings_.security->own.public_key)) {
     on_successor = [this] {
       if (follower_) follower_->note_keys(keys_->keys());
       use_new_keys();
@@ -340,7 +340,7 @@ void ZmqBus::not_found(const std::string& endpoint, const Error& why) {
 
 void ZmqBus::add_broker(const Link& broker) {
   std::vector<Link>& brokers = settings_.brokers;
-  if (std::find(brokers.begin(), brokers.end(), broker) != brokers.end()) return;
+  if (std::ranges::contains(brokers, broker)) return;
   if (!BrokerEndpoints::of(broker)) return;
   log(Level::info, "broker added", {{"broker", broker}});
   brokers.push_back(broker);

@@ -40,7 +40,7 @@ Result<PostHealth> open_health_hook(const HealthHookOptions& hook,
   DFS_CHECK(check_authorities("health-webhook-ca-file", hook.authorities));
   DFS_VALUE(std::string token, first_line_of_setting("health-webhook-token-file", hook.token_file));
   // A token of two words has its own scheme, as with s3-webhook-token.
-  if (!token.empty() && token.find(' ') == token.npos) token.insert(0, "Bearer ");
+  if (!token.empty() && !token.contains(' ')) token.insert(0, "Bearer ");
   const lock::WebRequest empty{hook.url, "", token, hook.authorities, kHealthPostMax, true};
   return PostHealth([empty, files = std::move(files)](const std::string& json) -> Result<void> {
     lock::WebRequest request = empty;
@@ -136,8 +136,8 @@ class HeadCatalog : public SettingCatalog {
     if (troubles.empty()) return touched;
     const std::vector<std::string> before = troubles_with(stored);
     for (const std::string& trouble : troubles) {
-      if (std::ranges::count(before, trouble) != 0) continue;
-      const bool lacks_another = trouble.find(" need") != trouble.npos;
+      if (std::ranges::contains(before, trouble)) continue;
+      const bool lacks_another = trouble.contains(" need");
       return Error{Code::usage, trouble + (lacks_another ? "; change them in one command" : "")};
     }
     return touched;

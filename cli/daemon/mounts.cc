@@ -183,7 +183,7 @@ void remember_mount(const std::string& path) {
   const auto disk = make_posix_disk();
   const std::string key = key_of(path);
   const std::string mount = mount_of(key);
-  const bool noted = std::find(kNotDisks.begin(), kNotDisks.end(), mount) == kNotDisks.end();
+  const bool noted = !std::ranges::contains(kNotDisks, mount);
   const std::string text = key + "\n" + mount + "\n" + (noted ? mark_of(*disk, key) : "");
   bool written = !noted;
   for (const std::string& place : places()) {

@@ -45,7 +45,7 @@ bool is_one_time_setting(std::string_view name) {
   constexpr std::array<std::string_view, 10> kNames = {
       "join",    "found",      "broker",          "restore", "restore-from",
       "rebuild", "from-vault", "passphrase-file", "at",      "rehearse"};
-  return std::ranges::count(kNames, name) > 0 || name.starts_with("vault-");
+  return std::ranges::contains(kNames, name) || name.starts_with("vault-");
 }
 
 void forget_one_time_flags(DaemonOptions& options) {

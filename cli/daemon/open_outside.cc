@@ -129,7 +129,7 @@ Result<std::string> first_line_of_setting(const std::string& setting, const std:
 Result<void> check_authorities(const std::string& setting, const std::string& path) {
   if (path.empty()) return {};
   DFS_VALUE(const std::string text, read_setting_file(setting, path));
-  if (text.find("-----BEGIN CERTIFICATE-----") != text.npos) return {};
+  if (text.contains("-----BEGIN CERTIFICATE-----")) return {};
   return {Code::usage, "--" + setting + ": " + path + " has no certificate in the PEM format"};
 }
 

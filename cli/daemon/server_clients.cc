@@ -32,7 +32,7 @@ bool claim_client_file(const std::string& file, const std::string& home, const C
   const Result<std::string> text = read_text_file(file);
   if (!text) return false;
   for (const std::string& key : card.cluster_keys) {
-    if (text->find(key) != std::string::npos) return true;
+    if (text->contains(key)) return true;
   }
   if (!text->starts_with(kKeptBy)) return false;
   const std::string owner = text->substr(kKeptBy.size(), text->find('\n') - kKeptBy.size());

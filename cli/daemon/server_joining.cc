@@ -25,7 +25,7 @@ Result<ClusterCard> find_heads(const Invitation& invitation) {
 
   const std::vector<std::string> closed = closed_doors(known.brokers, kHeadAccepts);
   for (const std::string& alias : known.brokers) {
-    if (std::ranges::count(closed, alias) > 0) continue;
+    if (std::ranges::contains(closed, alias)) continue;
     request.reached_at = alias;
     for (const Instant end = steady_now() + kInvitationChecked; steady_now() < end;) {
       const Result<ClusterCard> now =

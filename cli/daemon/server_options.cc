@@ -115,7 +115,7 @@ Result<void> check_server_options(const DaemonOptions& server) {
   if (announced(whole, endpoint_after(whole.listen, kServerPorts - 1)).empty()) {
     return {Code::usage, "--advertise " + whole.advertise + " leaves no room for six ports"};
   }
-  if (whole.server.console_listen.find(':') == std::string::npos) {
+  if (!whole.server.console_listen.contains(':')) {
     return {Code::usage, "--console-listen " + whole.server.console_listen + " is not HOST:PORT"};
   }
   whole.brokers = {whole.listen};

@@ -32,7 +32,7 @@ std::vector<std::pair<std::string, std::string>> ports_of(const DaemonOptions& o
     ports.emplace_back(endpoint_after(options.listen, port), "listen");
   ports.emplace_back("tcp://" + options.server.console_listen, "console-listen");
   if (!options.s3.listen.empty()) ports.emplace_back("tcp://" + options.s3.listen, "s3-listen");
-  if (options.redirect_listen.find(':') != std::string::npos)
+  if (options.redirect_listen.contains(':'))
     ports.emplace_back("tcp://" + options.redirect_listen, "redirect-listen");
   return ports;
 }

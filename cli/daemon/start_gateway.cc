@@ -160,7 +160,7 @@ Result<GatewaySettings> gateway_settings(const DaemonOptions& options) {
   }
   if (!options.console.empty()) {
     settings.console = [directory = options.console](const std::string& path) {
-      if (path.find("..") == path.npos) return read_file(directory + path);
+      if (!path.contains("..")) return read_file(directory + path);
       return Result<std::string>(Code::not_found, "there is nothing at " + path);
     };
   }

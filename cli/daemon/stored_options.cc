@@ -145,11 +145,11 @@ Result<void> check_entry(const MarkedSetting& setting, const std::string& entry)
     return Result<void>(Code::usage, setting.name + ": " + why);
   };
   const auto [name, value] = entry_parts(setting, entry);
-  if (setting.named && (name.size() < 2 || name.find(',') != name.npos || value.empty())) {
+  if (setting.named && (name.size() < 2 || name.contains(',') || value.empty())) {
     return refuse("each value has the form NAME=…");
   }
   if (setting.stored == Stored::certificates) {
-    const bool is_pem = value.empty() || value.find(kPemBegin) != value.npos;
+    const bool is_pem = value.empty() || value.contains(kPemBegin);
     return is_pem ? Result<void>() : refuse("the file has no certificate in the PEM format");
   }
   if (setting.stored == Stored::document) return {};
@@ -193,7 +193,7 @@ Result<Texts> changed_values(Settings& settings, const MarkedSetting& setting, T
   }
   if (change.unset) {
     std::erase_if(before, [&](const std::string& entry) {
-      return std::ranges::count(change.values, entry_name(entry)) != 0;
+      return std::ranges::contains(change.values, entry_name(entry));
     });
     return before;
   }
@@ -266,7 +266,7 @@ StoredOptions with_stored(Role role, DaemonOptions own, const SettingValues& sto
   const std::vector<SettingView> of_all_roles = storable_settings();
   for (const SettingValue& value : stored) {
     if (tls_setting::is_one(value.name)) continue;
-    if (std::ranges::count(of_all_roles, value.name, &SettingView::name) == 0) {
+    if (!std::ranges::contains(of_all_roles, value.name, &SettingView::name)) {
       made.troubles.push_back("this version does not know " + value.name);
     }
     const MarkedSetting* const setting = find_storable(marked, value.name);

@@ -99,7 +99,7 @@ Result<void> write_client_file(const std::string& path, const ClusterCard& card,
   const Result<void> written = write_file_atomically(*make_posix_disk(), path, text);
   if (!written) return Error{Code::local_io, "cannot write " + path + ": " + written.error().text};
   // The user may have added a ticket to a file that exists.
-  if (text.find("ticket") == std::string::npos) {
+  if (!text.contains("ticket")) {
     fs::permissions(path, kReadable, fs::perm_options::add, ignored);
   } else {
     fs::permissions(path, fs::perms::owner_read | fs::perms::owner_write, ignored);

@@ -60,7 +60,7 @@ Result<void> check_place_of_key_copy(const std::string& path) {
   const std::vector<LocalMount> mounts = local_mounts();
   for (std::filesystem::path place = real_path_of(path); place.has_relative_path();
        place = place.parent_path()) {
-    const bool is_mount = std::ranges::count(mounts, place.string(), &LocalMount::directory) > 0;
+    const bool is_mount = std::ranges::contains(mounts, place.string(), &LocalMount::directory);
     if (!is_mount && !std::filesystem::exists(place / "server/state", unknown)) continue;
     return {Code::invalid,
             place.string() + (is_mount ? " is a mount of ZDFS" : " is the data of a server") +

@@ -22,7 +22,7 @@ Result<std::string> read_passphrase(const std::string& file, bool is_new) {
   PasswordSource source(file);
   const std::string prompt = "passphrase of the kit";
   Result<std::string> passphrase = is_new ? source.next_new(prompt) : source.next(prompt);
-  if (passphrase || !file.empty() || passphrase.error().text.find("--password-file") == file.npos) {
+  if (passphrase || !file.empty() || !passphrase.error().text.contains("--password-file")) {
     return passphrase;
   }
   return Error{Code::usage,

@@ -201,8 +201,8 @@ Result<MountArguments> read_mount_arguments(const std::vector<std::string>& word
     } else if (*word == "-N") {
       return Error{Code::usage, "a mount cannot enter another namespace; run it under nsenter"};
     } else if (word->find_first_not_of("fnsv", 1) == std::string::npos) {
-      arguments.fake = arguments.fake || word->find('f') != std::string::npos;
-      arguments.sloppy = arguments.sloppy || word->find('s') != std::string::npos;
+      arguments.fake = arguments.fake || word->contains('f');
+      arguments.sloppy = arguments.sloppy || word->contains('s');
     } else {
       arguments.settings.push_back(*word);
     }
@@ -219,7 +219,7 @@ void recover_trust(const std::vector<std::string>& command, const std::string& d
   std::vector<std::string> lists = values_in(command, 'o', "--options");
   // With a type and a source of its own, mount(8) reads no fstab.
   const bool typed = !values_in(command, 't', "--types").empty();
-  if (!typed || std::ranges::count(command, arguments.places.at(0)) == 0) {
+  if (!typed || !std::ranges::contains(command, arguments.places.at(0))) {
     const std::vector<std::string> tables = values_in(command, 'T', "--fstab");
     const std::string fstab = tables.empty() ? "/etc/fstab" : tables.back();
     lists.insert(lists.begin(), options_in_fstab(fstab, directory));

@@ -63,10 +63,10 @@ Result<std::string> run_fusermount(std::vector<std::string> words,
 
 // fusermount3 3.14 does not know nosymfollow, for example.
 std::string remedy_for(const std::string& complaint) {
-  if (complaint.find("unknown option") != std::string::npos) {
+  if (complaint.contains("unknown option")) {
     return "this fusermount3 cannot set that option for a user; leave it out, or mount as root";
   }
-  if (complaint.find("allow_other") != std::string::npos) {
+  if (complaint.contains("allow_other")) {
     return "to let others in, /etc/fuse.conf needs user_allow_other";
   }
   return "a user needs /dev/fuse, fusermount3 (package fuse3) and the right to write to the "

@@ -17,7 +17,7 @@ bool is_option(const std::string& word) {
 size_t place_of_command(const CLI::App& app, const std::vector<std::string>& words) {
   for (size_t at = 0; at < words.size(); ++at) {
     if (!is_option(words[at])) return at;
-    if (words[at].find('=') != std::string::npos) continue;
+    if (words[at].contains('=')) continue;
     const CLI::Option* const option = app.get_option_no_throw(words[at]);
     if (option != nullptr && option->get_items_expected_max() > 0) ++at;
   }

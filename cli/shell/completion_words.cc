@@ -18,7 +18,7 @@ char closer_of(char quote) {
 // One character, for a place where `quote` is open. That quote is open after it, too.
 std::string bash_character(std::string_view character, char quote) {
   const auto is_one_of = [&](std::string_view all) {
-    return character.size() == 1 && all.find(character) != all.npos;
+    return character.size() == 1 && all.contains(character);
   };
   // Inside `…`, bash removes the backslash before these two, even between single quotes.
   const bool needs_number = is_one_of("`\\") || printable(character) != character;

@@ -14,14 +14,14 @@ using MachineList = std::vector<MachineStatus>;
 // Each of these returns null if there is no such machine.
 inline const MachineStatus* machine_with_node(const MachineList& machines, NodeId node) {
   for (const MachineStatus& machine : machines) {
-    if (std::ranges::count(machine.nodes, node) != 0) return &machine;
+    if (std::ranges::contains(machine.nodes, node)) return &machine;
   }
   return nullptr;
 }
 
 inline const MachineStatus* machine_with_head(const MachineList& machines, MemberId head) {
   for (const MachineStatus& machine : machines) {
-    if (std::ranges::count(machine.heads, head) != 0) return &machine;
+    if (std::ranges::contains(machine.heads, head)) return &machine;
   }
   return nullptr;
 }

@@ -77,7 +77,7 @@ Result<Invitation> parse_invitation(std::string_view text) {
     const std::string_view broker = take_front(bytes, bytes.find(','));
     take_front(bytes, 1);
     // What follows a '#' could switch the encryption off.
-    if (broker.empty() || broker.find('#') != broker.npos) return damaged;
+    if (broker.empty() || broker.contains('#')) return damaged;
     invitation.brokers.push_back(std::string(kInvitedScheme).append(broker));
   }
   return invitation;

@@ -112,7 +112,7 @@ Result<void> endorse(std::vector<std::string>& chain, const std::string& secret,
   DFS_VALUE(const std::string own, curve_bytes(secret));
   DFS_VALUE(const std::string next, curve_bytes(successor));
   const std::string made = endorsement_of(own, next);
-  if (std::ranges::count(chain, made) == 0) chain.push_back(made);
+  if (!std::ranges::contains(chain, made)) chain.push_back(made);
   while (chain.size() > kEndorsementsMax) chain.erase(chain.begin());
   return {};
 }
@@ -126,8 +126,7 @@ std::vector<std::string> successors_in(const ClusterCard& card,
     const std::optional<Succession> step = proven_by(endorsement);
     if (!step || !reached.contains(step->former) || !reached.insert(step->successor).second)
       continue;
-    if (std::ranges::count(card.cluster_keys, step->successor) > 0)
-      found.push_back(step->successor);
+    if (std::ranges::contains(card.cluster_keys, step->successor)) found.push_back(step->successor);
   }
   return found;
 }
@@ -136,7 +135,7 @@ std::vector<std::string> former_keys_of(const HeadKeys& keys) {
   std::vector<std::string> former;
   for (const std::string& endorsement : keys.endorsements) {
     const std::optional<Succession> step = proven_by(endorsement);
-    if (step && std::ranges::count(keys.cluster_keys, step->former) == 0)
+    if (step && !std::ranges::contains(keys.cluster_keys, step->former))
       former.push_back(step->former);
   }
   return former;

@@ -12,7 +12,7 @@ namespace {
 
 bool has_word(const BucketDocuments& documents, const char* name, const std::string& word) {
   const auto found = documents.find(name);
-  return found != documents.end() && found->second.find(word) != std::string::npos;
+  return found != documents.end() && found->second.contains(word);
 }
 
 std::string_view without_blanks(std::string_view text) {
@@ -45,7 +45,7 @@ const char* bad_documents(const BucketDocuments& documents) {
                                          kPublicBlocks, kOwnership,    kCors,   kLifecycle,
                                          kNotification, kEncryption};
   for (const auto& [name, text] : documents) {
-    if (std::ranges::count(kNames, name) == 0) return "the name of a document is not known";
+    if (!std::ranges::contains(kNames, name)) return "the name of a document is not known";
     if (text.size() > kDocumentBytesMax) return "a setting of a bucket has at most 64 KiB";
     if (name == kNotification && !text.empty() && !decode<EventRules>(text)) {
       return "the notification is not a list of up to 100 valid rules";

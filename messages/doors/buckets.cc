@@ -44,7 +44,7 @@ const char* bad_key_range(const FileRange& range) {
 
 const char* bad_bucket(const std::string& name) {
   const std::string labels = "." + name + ".";
-  const auto has = [&](const char* text) { return labels.find(text) != labels.npos; };
+  const auto has = [&](const char* text) { return labels.contains(text); };
   if (name.size() < 3 || name.size() > 63 ||
       !has_only(name, "abcdefghijklmnopqrstuvwxyz0123456789.-")) {
     return "a bucket name has 3 to 63 small letters, digits, dots and hyphens";

@@ -22,7 +22,7 @@ const char* bad_policy_holder(const std::string& kind, const std::string& name) 
   if (kind == kSourceHolder) return name.empty() ? "the source is missing" : bad_source(name, "");
   if (kind != kDnHolder) return "kind is user, group, dn or source";
   const std::string dn = normal_dn(name);
-  const bool good = dn.find('=') != dn.npos && is_line_without(dn, kDnBytesMax, "");
+  const bool good = dn.contains('=') && is_line_without(dn, kDnBytesMax, "");
   return good ? nullptr : "a DN looks like cn=staff,dc=example, and has at most 512 bytes";
 }
 
@@ -78,7 +78,7 @@ const char* ChangeHolder::invalid() const {
   if (!only.empty() && only != "yes" && only != "no") return "only is yes or no";
   if (!username.empty() && kind != kUserHolder) return "only a user has a username";
   const bool good =
-      is_line_without(username, kPolicyNameBytesMax, "*?") && username.find("${") == username.npos;
+      is_line_without(username, kPolicyNameBytesMax, "*?") && !username.contains("${");
   return good ? nullptr : "a username has at most 128 bytes of text, without '*', '?' and '${'";
 }
 

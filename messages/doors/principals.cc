@@ -25,7 +25,7 @@ PolicyPart part_below(PolicyPart part, const std::string& field) {
     case PolicyPart::principals:
       return field == "AWS" ? PolicyPart::principals : PolicyPart::other;
     case PolicyPart::tests:
-      return field.find("String") != field.npos ? PolicyPart::keys : PolicyPart::other;
+      return field.contains("String") ? PolicyPart::keys : PolicyPart::other;
     case PolicyPart::keys:
       return folded_name(field) == "aws:username" ? PolicyPart::user_names : PolicyPart::other;
     default:
@@ -134,7 +134,7 @@ std::vector<Mention> mentions_in(std::string_view policy) {
 
 bool has_user_name_variable(std::string_view policy) {
   const Result<std::string> bytes = msgpack_of(policy);
-  return bytes && bytes->find(kUserNameVariable) != bytes->npos;
+  return bytes && bytes->contains(kUserNameVariable);
 }
 
 std::string with_principals(std::string_view policy,

@@ -34,7 +34,7 @@ Result<void> check_nobody_holds(PendingRows& rows, const std::string& name) {
   std::string found;
   DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
     const auto row = decode<PolicyHolderRow>(value);
-    if (!row || std::ranges::count(row->policies, name) > 0) found = key;
+    if (!row || std::ranges::contains(row->policies, name)) found = key;
     return found.empty();
   }));
   if (found.empty()) return {};

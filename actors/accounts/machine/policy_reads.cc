@@ -68,7 +68,7 @@ class PolicyCollector {
 
   Result<void> add_policies(const std::vector<std::string>& names, const std::string& through) {
     for (const std::string& name : names) {
-      if (std::ranges::count(held_.policies, name, &HeldPolicy::name) > 0) continue;
+      if (std::ranges::contains(held_.policies, name, &HeldPolicy::name)) continue;
       Result<NamedPolicy> policy = named_policy(rows_, name);
       if (policy.code() == Code::not_found) continue;  // a claim may name any
       if (!policy) return policy.error();

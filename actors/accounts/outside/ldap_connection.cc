@@ -133,7 +133,7 @@ Result<std::vector<LdapAddress>> addresses_of(const std::string& url) {
   std::vector<LdapAddress> addresses;
   for (addrinfo* each = found; each != nullptr; each = each->ai_next) {
     const LdapAddress address(reinterpret_cast<const char*>(each->ai_addr), each->ai_addrlen);
-    const bool is_new = std::ranges::count(addresses, address) == 0;
+    const bool is_new = !std::ranges::contains(addresses, address);
     if (is_new && addresses.size() < kAddressesMax) addresses.push_back(address);
   }
   freeaddrinfo(found);
@@ -324,9 +324,7 @@ Result<std::vector<LdapEntry>> LdapConnection::search_once(const LdapSearch& wan
 
 // Active Directory gives a long list in parts: "memberOf;range=0-1499", "memberOf;range=1500-*".
 Result<void> LdapConnection::join_ranges(LdapEntry& entry) {
-  const auto is_range = [](const auto& each) {
-    return each.first.find(kRange) != std::string::npos;
-  };
+  const auto is_range = [](const auto& each) { return each.first.contains(kRange); };
   for (auto part = std::ranges::find_if(entry.values, is_range); part != entry.values.end();
        part = std::ranges::find_if(entry.values, is_range)) {
     const auto taken = entry.values.extract(part);

@@ -27,7 +27,7 @@ class LdapDirectory : public PasswordDirectory {
     // A server takes a bind without a password as anonymous, and says yes (RFC 4513, 5.1.2).
     // Some servers end a password at its first NUL.
     Vouched person = outside_refusal(reason::kPassword, "wrong password");
-    if (password.empty() || password.find('\0') != password.npos) return person;
+    if (password.empty() || password.contains('\0')) return person;
     DFS_CHECK(ask_servers([&](LdapPeople& people) -> Result<bool> {
       person = people.log_in(user, password);
       if (person.code() == Code::unavailable) return person.error();
@@ -155,7 +155,7 @@ Result<void> check_ldap_url(const std::string& url) {
          parts->lud_port < 65'536 && (parts->lud_dn == nullptr || *parts->lud_dn == '\0');
   ldap_free_urldesc(parts);
   const bool known = url.starts_with("ldap://") || url.starts_with("ldaps://");
-  if (good && known && url.find(' ') == url.npos) return {};
+  if (good && known && !url.contains(' ')) return {};
   return {Code::usage, "--ldap-url " + url + " is not ldap://HOST[:PORT] or ldaps://HOST[:PORT]"};
 }
 
@@ -193,7 +193,7 @@ std::string ldap_filter(std::string_view pattern, std::string_view user, std::st
     }
     for (const char c : is_user ? user : dn) {
       const std::string byte(1, c);
-      filter += kSpecial.find(c) == kSpecial.npos ? byte : "\\" + to_hex(byte);
+      filter += kSpecial.contains(c) ? "\\" + to_hex(byte) : byte;
     }
     pattern.remove_prefix(pattern.find('}') + 1);
   }

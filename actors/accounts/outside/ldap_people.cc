@@ -260,7 +260,7 @@ Result<void> LdapPeople::add_groups(Person& person, const LdapEntry& entry) {
 // A posixGroup does not list the people whose gidNumber it is.
 Result<void> LdapPeople::add_first_group(Person& person) {
   if (settings_.group_base.empty() || person.gid == kNobodyUid || person.gid == kBadNumber ||
-      std::ranges::count(person.groups, person.gid, &OutsideGroup::gid) > 0) {
+      std::ranges::contains(person.groups, person.gid, &OutsideGroup::gid)) {
     return {};
   }
   const std::string filter = "(&(objectClass=posixGroup)" +

@@ -91,7 +91,7 @@ class OidcProvider : public IdentityProvider {
     DFS_VALUE(const OidcEndpoints at, endpoints(OidcClock::now() + settings_.timeout));
     std::string scope = "openid";
     for (const std::string& more : settings_.scopes) scope += more == "openid" ? "" : " " + more;
-    return at.authorization + (at.authorization.find('?') == std::string::npos ? "?" : "&") +
+    return at.authorization + (at.authorization.contains('?') ? "&" : "?") +
            "response_type=code&client_id=" + form_value(settings_.client_id) +
            "&redirect_uri=" + form_value(settings_.redirect) + "&scope=" + form_value(scope) +
            "&state=" + ties.state + "&nonce=" + ties.nonce + "&code_challenge_method=S256" +
@@ -188,7 +188,7 @@ class OidcProvider : public IdentityProvider {
     const OidcEndpoints at{
         json_text(told.get(), "authorization_endpoint"), json_text(told.get(), "token_endpoint"),
         json_text(told.get(), "jwks_uri"), json_text(told.get(), "userinfo_endpoint"),
-        methods.empty() || std::ranges::count(methods, "client_secret_basic") > 0};
+        methods.empty() || std::ranges::contains(methods, "client_secret_basic")};
     for (const std::string* url : {&at.authorization, &at.token, &at.keys, &at.user_info}) {
       if (url == &at.user_info && url->empty()) continue;
       if (const auto good = check_private_line(*url); !good) return away(good.error().text);
@@ -290,7 +290,7 @@ class OidcProvider : public IdentityProvider {
     }
     const auto is_in = [&](const std::string& group) {
       return !group.empty() &&
-             std::ranges::count(person.groups, without_root(group), &OutsideGroup::name) > 0;
+             std::ranges::contains(person.groups, without_root(group), &OutsideGroup::name);
     };
     person.admin = is_in(settings_.admin_group);
     person.left = !person.admin && !settings_.user_group.empty() && !is_in(settings_.user_group);
@@ -311,8 +311,7 @@ Result<std::shared_ptr<IdentityProvider>> open_oidc_provider(OidcSettings settin
   if (const auto good = check_private_line(settings.issuer); !good) {
     return misuse("--oidc-issuer: " + good.error().text);
   }
-  if (settings.issuer.find("/.well-known/") != std::string::npos ||
-      settings.issuer.find('?') != std::string::npos) {
+  if (settings.issuer.contains("/.well-known/") || settings.issuer.contains('?')) {
     return misuse("--oidc-issuer must end before /.well-known/, and have no query");
   }
   if (settings.client_id.empty()) return misuse("--oidc-issuer needs --oidc-client-id");
@@ -322,7 +321,7 @@ Result<std::shared_ptr<IdentityProvider>> open_oidc_provider(OidcSettings settin
   if (const auto good = parse_web_address(settings.redirect); !good) {
     return misuse("--oidc-redirect: " + good.error().text);
   }
-  if (!settings.redirect.ends_with('/') || settings.redirect.find('?') != std::string::npos) {
+  if (!settings.redirect.ends_with('/') || settings.redirect.contains('?')) {
     return misuse("--oidc-redirect must be the address of the console, with '/' at its end");
   }
   if (settings.name_claim.empty()) return misuse("--oidc-name-claim is empty");

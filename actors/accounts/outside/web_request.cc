@@ -78,7 +78,7 @@ Result<WebAddress> parse_web_address(const std::string& url) {
   const std::unique_ptr<CURLU, void (*)(CURLU*)> parts(DFS_CURL(curl_url)(),
                                                        DFS_CURL(curl_url_cleanup));
   const bool secure = url.starts_with("https://");
-  if ((!secure && !url.starts_with("http://")) || url.find('#') != url.npos ||
+  if ((!secure && !url.starts_with("http://")) || url.contains('#') ||
       DFS_CURL(curl_url_set)(parts.get(), CURLUPART_URL, url.c_str(), CURLU_DISALLOW_USER) !=
           CURLUE_OK) {
     return Error{Code::invalid, url + " is no address such as https://HOST/PATH"};

@@ -50,7 +50,7 @@ std::vector<std::string> password_forms(const std::string& password) {
   std::vector<std::string> forms{normal_password(password)};
   if (!is_unicode(password)) return forms;
   for (const std::string& form : {password, in_form(UNINORM_NFD, forms.front())}) {
-    if (std::ranges::find(forms, form) == forms.end()) forms.push_back(form);
+    if (!std::ranges::contains(forms, form)) forms.push_back(form);
   }
   return forms;
 }

@@ -127,7 +127,7 @@ Result<FollowPerson> news_of(Rows& rows, const std::string& name, const UserRow&
   DFS_CHECK(narrow_groups(rows, person, true));
   if (person.groups.size() > kGroupsOfUserMax) {
     DFS_CHECK(keep_groups(rows, person, [&](const auto&, const auto& known) {
-      return known && std::ranges::count(user.groups, known->gid) > 0;
+      return known && std::ranges::contains(user.groups, known->gid);
     }));
   }
   return FollowPerson{name, user.uid, user.told_index, std::move(person)};

@@ -49,7 +49,7 @@ Result<std::vector<uint32_t>> admitted_groups(PendingRows& rows, const AdmitUser
                              {command.source, command.from});
     if (group.code() == Code::exists) continue;
     if (!group) return group.error();
-    if (std::ranges::count(gids, group->gid) == 0) gids.push_back(group->gid);
+    if (!std::ranges::contains(gids, group->gid)) gids.push_back(group->gid);
   }
   return gids;
 }
@@ -66,7 +66,7 @@ Result<Granted> admit_user(PendingRows& rows, const AdmitUser& command) {
   const bool by_name = command.person.empty();
   DFS_VALUE(UserRow user, by_name ? admitted_user(rows, command) : admitted_person(rows, command));
   if (command.answer != 0) {
-    if (std::ranges::count(user.answers, command.answer) > 0) {
+    if (std::ranges::contains(user.answers, command.answer)) {
       return outside_refusal(reason::kAnswer,
                              "this answer of the provider was used already; log in again");
     }

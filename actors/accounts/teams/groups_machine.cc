@@ -24,7 +24,7 @@ Result<void> visit_users(Rows& rows, const VisitUser& visit) {
 }
 
 bool has_group(const std::vector<uint32_t>& groups, uint32_t gid) {
-  return std::ranges::find(groups, gid) != groups.end();
+  return std::ranges::contains(groups, gid);
 }
 
 UserGroup group_view(const UserGroupRow& group) {

@@ -8,7 +8,7 @@ namespace dfs::lock {
 namespace {
 
 bool has_id_of_kind(const UserGroupRow& group, const std::string& id) {
-  return std::ranges::count(group.ids, kind_of_id(id), kind_of_id) > 0;
+  return std::ranges::contains(group.ids, kind_of_id(id), kind_of_id);
 }
 
 // A local group, or one from below kServersLevel, takes one group of each source.
@@ -33,7 +33,7 @@ std::string name_with_number(std::string name, uint32_t gid) {
 
 // The id replaces the former one of its kind. Another group that has the id loses it.
 Result<void> give_id(PendingRows& rows, UserGroupRow& group, const std::string& id) {
-  if (id.empty() || std::ranges::count(group.ids, id) > 0) return {};
+  if (id.empty() || std::ranges::contains(group.ids, id)) return {};
   DFS_VALUE(auto other, group_with_id(rows, id));
   if (other) {
     std::erase(other->ids, id);
@@ -124,7 +124,7 @@ class GroupTaker {
     if (holder ? holder->gid == gid : !user || user->gid == gid) return told.name;
     // A group whose DN belongs to another entry now is gone, or has a new name there.
     const bool yields =
-        holder && holder->source == kLdapSource && std::ranges::count(holder->ids, told.place) > 0;
+        holder && holder->source == kLdapSource && std::ranges::contains(holder->ids, told.place);
     const uint32_t marked = yields ? holder->gid : gid;
     std::string numbered = name_with_number(told.name, marked);
     DFS_CHECK(check_group_name(rows_, numbered, marked));
@@ -173,7 +173,7 @@ Result<OutsideGroups> take_groups(PendingRows& rows, const std::string& name, co
       continue;
     }
     if (!gid) return gid.error();
-    if (*gid && std::ranges::count(taken.gids, **gid) == 0) taken.gids.push_back(**gid);
+    if (*gid && !std::ranges::contains(taken.gids, **gid)) taken.gids.push_back(**gid);
   }
   return taken;
 }

@@ -31,7 +31,7 @@ bool may_share(const GidRow& number, const OutsideGroup* group) {
   if (!number.outside_gid) return false;
   if (group == nullptr) return number.ids.empty();
   const std::string& id = group->id.empty() ? group->place : group->id;
-  return number.group.empty() && (number.ids.empty() || std::ranges::count(number.ids, id) > 0);
+  return number.group.empty() && (number.ids.empty() || std::ranges::contains(number.ids, id));
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ void note_change(PendingRows& rows, const std::string& name, const Origin& origi
 bool fits_by_name(const std::string& name, const UserRow& user, const Person& person) {
   if (user.source != person.source || !user.subject.empty()) return false;
   if (user.awaited || person.names.empty()) {
-    return name == person.name || std::ranges::count(person.names, name) > 0;
+    return name == person.name || std::ranges::contains(person.names, name);
   }
   // The user is from below kServersLevel. An entry that is younger than the last log-in is not the
   // one that logged in. Nor is one that comes after the name was missing.
@@ -40,11 +40,11 @@ Role role_of(const Person& person) {
 // Keeps the groups that the user has, and as many new ones as fit.
 void fit_into_ticket(const UserRow& user, std::vector<uint32_t>& gids) {
   const size_t local = std::ranges::count_if(user.groups, [&](uint32_t gid) {
-    return std::ranges::count(user.outside_groups, gid) + std::ranges::count(gids, gid) == 0;
+    return !std::ranges::contains(user.outside_groups, gid) && !std::ranges::contains(gids, gid);
   });
   if (local + gids.size() <= kGroupsOfUserMax) return;
   std::stable_partition(gids.begin(), gids.end(),
-                        [&](uint32_t gid) { return std::ranges::count(user.groups, gid) > 0; });
+                        [&](uint32_t gid) { return std::ranges::contains(user.groups, gid); });
   gids.resize(kGroupsOfUserMax - local);
 }
 
@@ -126,7 +126,7 @@ class UserFollower {
       note_change(rows_, name_, origin_, "bound to " + user.subject);
     }
     if (person_.names.empty()) return;
-    user.outside_name = std::ranges::count(person_.names, name_) > 0 ? "" : person_.names.front();
+    user.outside_name = std::ranges::contains(person_.names, name_) ? "" : person_.names.front();
     user.outside_uid = person_.uid == user.uid ? kNobodyUid : person_.uid;
   }
 
@@ -239,12 +239,12 @@ Result<void> bind_user(PendingRows& rows, const std::string& name, UserRow& user
 Result<void> set_outside_rights(PendingRows& rows, const std::string& name, UserRow& user,
                                 const OutsideRights& rights, const Origin& origin, bool fresh) {
   const size_t lost = std::erase_if(user.groups, [&](uint32_t gid) {
-    return std::ranges::count(user.outside_groups, gid) > 0 &&
-           std::ranges::count(rights.groups, gid) == 0;
+    return std::ranges::contains(user.outside_groups, gid) &&
+           !std::ranges::contains(rights.groups, gid);
   });
   const size_t kept = user.groups.size();
   for (const uint32_t gid : rights.groups) {
-    if (std::ranges::count(user.groups, gid) == 0) user.groups.push_back(gid);
+    if (!std::ranges::contains(user.groups, gid)) user.groups.push_back(gid);
   }
   if (user.groups.size() > kGroupsOfUserMax) {
     return identity_refusal(name + " would be in more than 64 groups; ask an administrator");

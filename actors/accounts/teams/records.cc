@@ -44,7 +44,7 @@ Result<PeopleRecord> user_record(Rows& rows, uint32_t uid) {
   record.left = user->left;
   record.source = user->source;
   for (const uint32_t gid : user->groups) {
-    const bool outside = std::ranges::count(user->outside_groups, gid) > 0;
+    const bool outside = std::ranges::contains(user->outside_groups, gid);
     (outside ? record.outside_groups : record.groups).push_back(gid);
   }
   return record;
@@ -58,7 +58,7 @@ Error taken_here(const char* kind, uint32_t number, const std::string& holder) {
 Result<bool> join_all(UserRow& user, const std::vector<uint32_t>& gids) {
   const size_t before = user.groups.size();
   for (const uint32_t gid : gids) {
-    if (std::ranges::count(user.groups, gid) == 0) user.groups.push_back(gid);
+    if (!std::ranges::contains(user.groups, gid)) user.groups.push_back(gid);
   }
   if (user.groups.size() <= kGroupsOfUserMax) return user.groups.size() > before;
   return Error{Code::no_space, "the user would be in more than 64 groups"};

@@ -33,7 +33,7 @@ constexpr std::string_view kPublicTexts[] = {"/findings/code",
 // Empty: the value stays out.
 std::string public_part(const Value& value, const std::string& place) {
   if (std::string_view text; value.as_str(text))
-    return std::ranges::count(kPublicTexts, place) != 0 ? json_quote(text) : "";
+    return std::ranges::contains(kPublicTexts, place) ? json_quote(text) : "";
   if (!value.is_map() && !value.is_array()) return value.to_json();
   std::string parts;
   for (size_t i = 0; i < value.size(); ++i) {

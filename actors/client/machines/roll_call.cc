@@ -14,7 +14,7 @@ constexpr size_t kCalledAtOnce = 128;
 
 void note_answer_of_head(ClusterStatus& status, MemberId head) {
   for (MachineStatus& machine : status.machines)
-    machine.answers = machine.answers || std::ranges::count(machine.heads, head) != 0;
+    machine.answers = machine.answers || std::ranges::contains(machine.heads, head);
 }
 
 Task<void> call_roll_of_heads(Client* client, StatusAnswer* answer) {
@@ -30,7 +30,7 @@ Task<void> call_roll_of_node(Client* client, NodeView node, ClusterStatus* statu
       client->calls().call(node.endpoint, "storage/" + std::to_string(node.node), Ping(), options));
   if (!pong) co_return;
   for (MachineStatus& machine : status->machines)
-    machine.answers = machine.answers || std::ranges::count(machine.nodes, node.node) != 0;
+    machine.answers = machine.answers || std::ranges::contains(machine.nodes, node.node);
 }
 
 }  // namespace

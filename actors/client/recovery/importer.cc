@@ -53,7 +53,7 @@ Task<Result<uint64_t>> Importer::adopt_layouts(std::vector<FoundLayout> objects)
     DFS_AWAIT_VALUE(const Answer<AdoptLayouts> answer, ask(request));
     for (const FoundLayout& each : request.objects) {
       if (each.layout.empty()) continue;
-      if (std::ranges::count(answer.message.refused, each.object) == 0) {
+      if (!std::ranges::contains(answer.message.refused, each.object)) {
         ++adopted;
       } else {
         left_[each.object] = "it has moved to groups that the heads cannot take";

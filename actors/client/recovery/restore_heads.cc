@@ -84,7 +84,7 @@ class HeadsRestore {
   // waiting head must send a second one.
   bool is_alive(const NodeStatus& node) {
     if (node.heartbeat.sequence == 0) return false;
-    if (std::ranges::count(summary_.state.nodes, node.view.node) > 0) return true;
+    if (std::ranges::contains(summary_.state.nodes, node.view.node)) return true;
     const auto first = first_beats_.try_emplace(node.view.node, node.heartbeat.sequence).first;
     return first->second != node.heartbeat.sequence;
   }
@@ -102,7 +102,7 @@ class HeadsRestore {
         if (is_up && is_alive(node)) {
           nodes.push_back(node.view);
         } else {
-          awaits = awaits || is_up || std::ranges::count(reported, node.view.node) > 0;
+          awaits = awaits || is_up || std::ranges::contains(reported, node.view.node);
         }
       }
       const bool is_late = client_.bus().now() >= until;

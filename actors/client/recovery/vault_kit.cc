@@ -57,7 +57,7 @@ NamedValues values_by_name(std::string_view text) {
   NamedValues values;
   while (!text.empty()) {
     std::string_view line = take_until(text, '\n');
-    if (line.find('=') == line.npos) continue;
+    if (!line.contains('=')) continue;
     const std::string name = name_of_value(take_until(line, '='));
     values[name].emplace_back(without_blanks(line));
   }

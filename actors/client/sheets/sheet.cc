@@ -78,7 +78,7 @@ Result<std::string> sheet_text(std::string_view bytes) {
     DFS_VALUE(decoded, utf8_from(encoding, bytes));
     bytes = decoded;
   }
-  if (bytes.find('\0') != bytes.npos) return unreadable_sheet("the file is no text");
+  if (bytes.contains('\0')) return unreadable_sheet("the file is no text");
   while (bytes.starts_with("\xef\xbb\xbf")) bytes.remove_prefix(3);
   if (bytes.ends_with('\x1a')) bytes.remove_suffix(1);  // the end of a file in DOS
   std::string text;

@@ -76,7 +76,7 @@ Result<void> bad_cell(const std::string& cell, const std::string& why) {
 }
 
 bool is_word_of(const std::string& cell, std::initializer_list<std::string_view> words) {
-  return std::ranges::count(words, folded_name(cell)) > 0;
+  return std::ranges::contains(words, folded_name(cell));
 }
 
 bool is_formula_error(const std::string& cell) {

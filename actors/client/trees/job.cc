@@ -54,7 +54,7 @@ void Job::tell_failure(const std::string& path, const Error& error) {
   if (error.has_reason(reason::kCustomerKey)) ++lacked_keys_;
   if (first_failure_) return;
   first_failure_ = error;
-  if (error.text.find(path) == std::string::npos) first_failure_->text = path + ": " + error.text;
+  if (!error.text.contains(path)) first_failure_->text = path + ": " + error.text;
 }
 
 Result<void> Job::fail(const std::string& path, const Error& error) {

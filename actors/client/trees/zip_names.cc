@@ -21,7 +21,7 @@ bool is_windows_device(std::string_view name) {
   stem.erase(stem.find_last_not_of(' ') + 1);
   std::ranges::transform(stem, stem.begin(), [](unsigned char c) { return std::tolower(c); });
   if (!stem.starts_with("com") && !stem.starts_with("lpt")) {
-    return std::ranges::count(kDevices, stem) > 0;
+    return std::ranges::contains(kDevices, stem);
   }
   const std::string port = stem.substr(3);
   const bool is_digit = port.size() == 1 && port[0] >= '0' && port[0] <= '9';

@@ -101,8 +101,7 @@ Task<Result<std::optional<HttpResponse>>> check_conditions(DavRequest& request) 
 }
 
 bool depends_on_content(const DavRequest& request) {
-  return is_conditional(*request.call.request) ||
-         request.header("if").find('[') != std::string::npos;
+  return is_conditional(*request.call.request) || request.header("if").contains('[');
 }
 
 Task<Result<std::optional<HttpResponse>>> check_conditions_again(DavRequest& request) {

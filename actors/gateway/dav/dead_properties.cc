@@ -20,8 +20,7 @@ constexpr std::string_view kListingElements =
 // No URI has these characters. Parsers use them to join a namespace and a name.
 bool is_sound_namespace(const std::string& space) {
   return std::ranges::none_of(space, [](unsigned char c) {
-    return c <= ' ' ||
-           std::string_view("\"<>\\^`{|}").find(static_cast<char>(c)) != std::string::npos;
+    return c <= ' ' || std::string_view("\"<>\\^`{|}").contains(static_cast<char>(c));
   });
 }
 

@@ -40,7 +40,7 @@ class IfReader {
   }
 
   std::optional<std::string> between(std::string_view open, char close) {
-    if (rest_.find(close) == rest_.npos || !take(open)) return std::nullopt;
+    if (!rest_.contains(close) || !take(open)) return std::nullopt;
     const auto [inside, after] = cut_at(rest_, close);
     rest_ = after;
     return std::string(inside);

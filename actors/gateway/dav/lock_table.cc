@@ -167,7 +167,7 @@ Task<void> LockTable::release(LockHandle lock) {
 Task<void> LockTable::release_within(Identity gone, bool only_below) {
   std::set<LockHandle> locks;
   for (const auto& [path, lock] : within(gone)) {
-    if (!only_below || std::ranges::count(gone.paths, path) == 0) locks.insert(lock);
+    if (!only_below || !std::ranges::contains(gone.paths, path)) locks.insert(lock);
   }
   for (const LockHandle& lock : locks) DFS_AWAIT(release(lock));
 }

@@ -166,7 +166,7 @@ class Multistatus : public Content {
   void add_owners(std::vector<StoredProperty>& known, const InodeInfo& info) const {
     const auto add = [&](const char* local, const std::string& text) {
       const XmlName name{"DAV:", local};
-      if (std::ranges::count(known, name, &StoredProperty::name) > 0) return;
+      if (std::ranges::contains(known, name, &StoredProperty::name)) return;
       known.push_back({"DAV:", local, name.element(xml_text(text))});
     };
     add("owner", names_.user(info.uid));
@@ -189,11 +189,11 @@ class Multistatus : public Content {
     if (named) add_owners(known, info);
     std::map<std::string, std::string> by_status;
     for (const StoredProperty& each : known) {
-      if (!query_.all && std::ranges::count(query_.asked, each.name()) == 0) continue;
+      if (!query_.all && !std::ranges::contains(query_.asked, each.name())) continue;
       by_status["200 OK"] += query_.only_names ? each.name().element() : each.xml;
     }
     for (const XmlName& name : query_.asked) {
-      if (std::ranges::count(known, name, &StoredProperty::name) > 0) continue;
+      if (std::ranges::contains(known, name, &StoredProperty::name)) continue;
       by_status["404 Not Found"] += name.element();
     }
     if (by_status.empty()) by_status["200 OK"];

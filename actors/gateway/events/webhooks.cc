@@ -35,7 +35,7 @@ Result<Webhooks> webhooks_in(
       return Error{Code::usage, "the first line of " + file.substr(1) + " is no token"};
     }
     // As with MinIO, a token of two words has its own scheme.
-    webhook->second.authorization = token.find(' ') == token.npos ? "Bearer " + token : token;
+    webhook->second.authorization = token.contains(' ') ? token : "Bearer " + token;
   }
   return webhooks;
 }

@@ -16,7 +16,7 @@ namespace {
 // Whether `text` has only letters, digits and `others`.
 bool is_made_of(std::string_view text, std::string_view others) {
   return std::ranges::all_of(text, [&](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.find(c) != others.npos;
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.contains(c);
   });
 }
 

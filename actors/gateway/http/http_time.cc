@@ -51,7 +51,7 @@ std::optional<int64_t> seconds_of_date(std::string_view text, int64_t now_ms) {
     std::tm parts{};
     const char* const end = strptime(date.c_str(), format, &parts);
     if (end == nullptr || *end != '\0') continue;
-    if (std::string_view(format).find("%y") != std::string_view::npos) {
+    if (std::string_view(format).contains("%y")) {
       parts.tm_year = full_year(parts.tm_year % 100, year_of(now_ms)) - 1900;
     }
     const int day = parts.tm_mday;

@@ -15,7 +15,7 @@ bool Network::contains(const Network& host) const {
 
 std::optional<Network> network_in(const std::string& text) {
   const auto [address, length] = cut_at(text, '/');
-  const bool is_ipv4 = address.find(':') == address.npos;
+  const bool is_ipv4 = !address.contains(':');
   const std::string host = (is_ipv4 ? "::ffff:" : "") + std::string(cut_at(address, '%').first);
   const size_t skipped = is_ipv4 ? kIpv4InIpv6Bits : 0;
   const std::optional<uint64_t> bits = text == address ? 128 - skipped : whole_number(length);

@@ -23,7 +23,7 @@ const char* bad_prefix(const std::string& prefix) {
   if (!prefix.empty() && prefix[0] != '/') return "does not begin with a slash";
   if (encoded_path(prefix) != prefix) return "may have only letters, digits and / - . _ ~";
   for (const char* const name : {"//", "/./", "/../"}) {
-    if ((prefix + "/").find(name) != prefix.npos) return "has an empty name, . or ..";
+    if ((prefix + "/").contains(name)) return "has an empty name, . or ..";
   }
   return nullptr;
 }

@@ -33,8 +33,7 @@ Answered replace_document(Call call, s3::OwnerOrder order) {
   const s3::OwnerDoor door = door_to_bucket(call);
   DFS_AWAIT_VALUE(HttpResponse before, present_document(door, order.subresource));
   const std::string expected = call.request->header("if-match");
-  if (!expected.empty() && expected != "*" &&
-      expected.find(*before.header("ETag")) == expected.npos) {
+  if (!expected.empty() && expected != "*" && !expected.contains(*before.header("ETag"))) {
     HttpResponse refusal = error_response(
         {Code::conflict, "somebody has changed this setting meanwhile; load it again"});
     refusal.status = 412;

@@ -26,7 +26,7 @@ Result<Call> call_of_visitor(Call call, const std::string& ticket) {
 }
 
 bool is_hidden_from_visitors(const std::string& path) {
-  return (path + "/").find(std::string(kPartialSuffix) + "/") != std::string::npos;
+  return (path + "/").contains(std::string(kPartialSuffix) + "/");
 }
 
 HttpResponse discreet(Result<HttpResponse> answer) {

@@ -28,8 +28,7 @@ Result<void> read_framing(const HttpRequest& request, BodyTerms& terms) {
   }
   const std::string length = request.header("x-amz-decoded-content-length");
   const bool claims_chunks =
-      !length.empty() ||
-      request.header("content-encoding").find("aws-chunked") != std::string::npos;
+      !length.empty() || request.header("content-encoding").contains("aws-chunked");
   if ((claims_chunks && !terms.chunked) || (terms.checksum_follows && !form.ends_with("TRAILER"))) {
     return fault("InvalidRequest", "x-amz-content-sha256 does not announce the chunks or trailer");
   }

@@ -35,11 +35,10 @@ Task<Result<KeyChanged>> delete_if(Call& call, Expected expected) {
     std::optional<int64_t> seconds = seconds_of_date(expected.time, call.bus().wall_ms());
     if (const auto ms = ms_of_iso_time(expected.time)) seconds = seconds_of(*ms);
     const auto& tags = request.conditions.match;
-    const bool holds =
-        (expected.size.empty() || whole_number(expected.size) == view->entry.size) &&
-        (expected.time.empty() || seconds == seconds_of(view->entry.modified_ms)) &&
-        (tags.empty() ||
-         std::ranges::count(tags, "*") + std::ranges::count(tags, view->entry.etag) > 0);
+    const bool holds = (expected.size.empty() || whole_number(expected.size) == view->entry.size) &&
+                       (expected.time.empty() || seconds == seconds_of(view->entry.modified_ms)) &&
+                       (tags.empty() || std::ranges::contains(tags, "*") ||
+                        std::ranges::contains(tags, view->entry.etag));
     if (!holds) co_return fault("PreconditionFailed", "a condition of the request does not hold");
     request.conditions.match = {view->entry.etag};
   }

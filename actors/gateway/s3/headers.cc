@@ -16,7 +16,7 @@ constexpr const char* kAmazonClasses =
 constexpr std::string_view kUserMetadata = "x-amz-meta-";
 
 std::string without_chunking(const std::string& encodings) {
-  if (encodings.find("aws-chunked") == encodings.npos) return encodings;
+  if (!encodings.contains("aws-chunked")) return encodings;
   std::string rest;
   for (const std::string_view encoding : items_of(encodings, ',')) {
     if (encoding != "aws-chunked") rest.append(rest.empty() ? "" : ", ").append(encoding);

@@ -57,7 +57,7 @@ Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const
   plain.method = "GET";
   for (const auto& [name, value] : call.request.headers) {
     if (!name.starts_with(prefix + "if-")) continue;
-    const bool bare_tag = name.ends_with("match") && value != "*" && value.find('"') == value.npos;
+    const bool bare_tag = name.ends_with("match") && value != "*" && !value.contains('"');
     plain.headers[name.substr(prefix.size())] = bare_tag ? in_quotes(value) : value;
   }
   const Selected there{in_quotes(entry.etag), entry.modified_ms};

@@ -99,7 +99,7 @@ HttpResponse as_the_form_wants(const Call& call, const FormFields& fields, HttpR
   std::string next = value_in(fields, "success_action_redirect");
   if (next.empty()) next = value_in(fields, "redirect");
   if (is_plain_text(next) && is_among(lower_case(next), "http://* https://*")) {
-    next += next.find('?') == next.npos ? "?" : "&";
+    next += next.contains('?') ? "&" : "?";
     next += "bucket=" + call.bucket + "&key=" + encoded(call.name.key) + "&etag=" + encoded(etag);
     response.status = 303;
     response.headers.emplace_back("Location", next);

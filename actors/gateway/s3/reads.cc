@@ -171,7 +171,7 @@ Reply get_object(Call& call) {
 Reply get_attributes(Call& call) {
   const std::string list = call.request.header("x-amz-object-attributes");
   const std::vector<std::string_view> names = items_of(list, ',');
-  const auto is_wanted = [&](const char* name) { return std::ranges::count(names, name) > 0; };
+  const auto is_wanted = [&](const char* name) { return std::ranges::contains(names, name); };
   if (names.empty()) co_return fault("InvalidRequest", "x-amz-object-attributes is missing");
   DFS_AWAIT_VALUE(KeyView view, open_key(call, call.name));
   DFS_CO_CHECK(call.key.open(view));

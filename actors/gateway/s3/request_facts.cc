@@ -68,7 +68,7 @@ Task<Result<Facts>> facts_of_request(const Call& call, std::string action) {
   add_header(facts, "aws:referer", request, "referer");
   add_header(facts, "aws:useragent", request, "user-agent");
   add_header(facts, "s3:if-match", request, "if-match");
-  if (std::ranges::count(etags_in(request.header("if-none-match")), "*") > 0) {
+  if (std::ranges::contains(etags_in(request.header("if-none-match")), "*")) {
     facts["s3:if-none-match"] = "*";
   }
   if (call.claim) add_signature(facts, call, *call.claim);

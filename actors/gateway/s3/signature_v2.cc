@@ -89,7 +89,7 @@ Result<Signed> signature_v2_of(const HttpRequest& request, const std::string& to
                request.header("content-type") + "\n" + time + "\n";
   for (const auto& [name, value] : amz_headers(request)) {
     // A line break in the query could stand for further headers, which the server would not see.
-    if ((name + value).find('\n') != std::string::npos || name.find(':') != name.npos) {
+    if ((name + value).contains('\n') || name.contains(':')) {
       return fault("InvalidArgument", "the parameter " + encoded(name) + " does not fit a header");
     }
     claim.text += name + ":" + value + "\n";

@@ -28,7 +28,7 @@ Task<Result<bool>> has_file_rights(const Call& call, InodeInfo directory,
     if (view || view.code() == Code::denied || view.code() == Code::not_found) co_return view.ok();
     co_return view.error();
   }
-  const bool is_member = std::ranges::count(call.signer.gids, directory.gid) > 0;
+  const bool is_member = std::ranges::contains(call.signer.gids, directory.gid);
   const uint32_t rights = directory.mode >> (is_member ? 3 : 0);
   co_return (rights & kMaySearch) != 0 && (rights & (kMayRead | kMayWrite)) != 0;
 }

@@ -21,7 +21,7 @@ HttpResponse gate_text(int status, std::string text, const char* type = "text/pl
 std::string proper_origin(const PlainRules& rules, PortKind kind, const HttpRequest& request) {
   const bool is_secure = rules.scheme == Scheme::https;
   std::string host = request.header("host");
-  const bool has_port = !host.ends_with(']') && host.find(':') != host.npos;
+  const bool has_port = !host.ends_with(']') && host.contains(':');
   if (kind == PortKind::redirect) {
     if (has_port) host.erase(host.rfind(':'));
     if (!is_secure || rules.web_port != 443) host += ":" + std::to_string(rules.web_port);

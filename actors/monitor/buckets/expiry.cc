@@ -51,7 +51,7 @@ Result<bool> hides_nothing(const KeyVersions& versions, const KeyVersion& marker
 
 // Among the ids of ZDFS, only that of another client's version has a hyphen.
 bool is_foreign(const std::string& id) {
-  return id.find('-') != std::string::npos && sequence_in_id(id) != UINT64_MAX;
+  return id.contains('-') && sequence_in_id(id) != UINT64_MAX;
 }
 
 // Whether so many former versions with content are newer than this one. It reads a limited number

@@ -38,9 +38,7 @@ struct Group {
   std::vector<size_t> members;  // indices of nodes, chain order
   double weight = 0;
   bool changed = false;
-  bool has(size_t node) const {
-    return std::find(members.begin(), members.end(), node) != members.end();
-  }
+  bool has(size_t node) const { return std::ranges::contains(members, node); }
 };
 
 class Balance {
@@ -258,7 +256,7 @@ class Balance {
       if (group.is.hopeless.empty()) continue;
       const std::vector<size_t> order = by_fullness();
       for (auto out = order.rbegin(); out != order.rend() && !is_enough(); ++out) {
-        const bool is_hopeless = std::ranges::count(group.is.hopeless, nodes_[*out].is.node) > 0;
+        const bool is_hopeless = std::ranges::contains(group.is.hopeless, nodes_[*out].is.node);
         if (!is_hopeless || !group.has(*out)) continue;
         for (const size_t in : order) {
           if (group.has(in) || !has_room(group, in)) continue;

@@ -25,7 +25,7 @@ std::vector<SpareServer> free_spares(const HeadFacts& facts) {
   for (const SpareServer& spare : facts.spares) {
     const auto is_there = [&](const PlannedHead& head) { return is_in_place_of(spare, head); };
     if (count_heads(facts, is_there) == 0 &&
-        std::ranges::count(free, spare.machine, &SpareServer::machine) == 0) {
+        !std::ranges::contains(free, spare.machine, &SpareServer::machine)) {
       free.push_back(spare);
     }
   }

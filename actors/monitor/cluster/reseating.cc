@@ -67,7 +67,7 @@ class Reseating {
         const uint64_t kept = facts_.held(former, view.group);
         const uint64_t copied = facts_.held(member, view.group);
         const bool is_back = facts_.returned.contains(former) && kept >= copied;
-        const bool is_stuck = std::ranges::count(group.hopeless, member) > 0;
+        const bool is_stuck = std::ranges::contains(group.hopeless, member);
         if (is_back || (is_stuck && (!view.lacks(former) || kept > copied))) {
           return exchange(group, member, former);
         }

@@ -325,7 +325,7 @@ size_t groups_waiting_for(const ClusterView& cluster, const NodeView& node) {
       return !pool.code.is_set() && group.members.size() < pool.replicas &&
              node.standing == NodeStanding::in && node.has_class(pool.disk_class);
     }
-    if (!group.lacks(node.node) || std::ranges::count(group.members, node.node) == 0) return false;
+    if (!group.lacks(node.node) || !std::ranges::contains(group.members, node.node)) return false;
     const Spread parts = spread_of_band(cluster, group, {});
     return parts.present < parts.all;
   };

@@ -66,7 +66,7 @@ void mark_placed(VersionedRows& rows, ObjectRow& row) {
 
 void mark_moved(VersionedRows& rows, ObjectRow& row, PoolId from) {
   mark_placed(rows, row);
-  if (std::ranges::count(row.left, from) == 0) row.left.push_back(from);
+  if (!std::ranges::contains(row.left, from)) row.left.push_back(from);
 }
 
 Result<void> place_small_object(VersionedRows& rows, ObjectId id, ObjectRow& row, PoolId pool) {

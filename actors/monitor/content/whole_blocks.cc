@@ -24,7 +24,7 @@ Error needs_shard_reader(const std::string& path) {
 void make_route_whole(GroupRoute& route, ObjectId object) {
   std::vector<GroupMember> members;
   for (GroupMember& member : route.members) {
-    if (std::ranges::count(members, member.node, &GroupMember::node) > 0) continue;
+    if (std::ranges::contains(members, member.node, &GroupMember::node)) continue;
     member.slot = 0;
     members.push_back(std::move(member));
   }

@@ -19,12 +19,12 @@ struct Incident {
   std::string disk = "a disk";
 
   bool is(std::initializer_list<Ailment> some) const {
-    return std::ranges::count(some, ailment) > 0;
+    return std::ranges::contains(some, ailment);
   }
   bool has(Ailment wanted) const {
-    return std::ranges::count(symptoms, wanted, &Symptom::ailment) > 0;
+    return std::ranges::contains(symptoms, wanted, &Symptom::ailment);
   }
-  bool is_on(const std::string& machine) const { return std::ranges::count(machines, machine) > 0; }
+  bool is_on(const std::string& machine) const { return std::ranges::contains(machines, machine); }
   bool stops_machine() const { return is({Ailment::machine_down, Ailment::maintenance}); }
   bool takes_copies() const {
     using enum Ailment;
@@ -36,10 +36,9 @@ struct Incident {
 
 const MachineStatus* machine_with(const ClusterStatus& status, const Symptom& symptom) {
   const auto found = std::ranges::find_if(status.machines, [&](const MachineStatus& each) {
-    return std::ranges::count(each.nodes, symptom.node) +
-               std::ranges::count(each.heads, symptom.head) +
-               std::ranges::count(each.gateways, symptom.gateway) >
-           0;
+    return std::ranges::contains(each.nodes, symptom.node) ||
+           std::ranges::contains(each.heads, symptom.head) ||
+           std::ranges::contains(each.gateways, symptom.gateway);
   });
   return found == status.machines.end() ? nullptr : &*found;
 }
@@ -236,7 +235,7 @@ HealthFinding finding_for(const ClusterStatus& status, const Incident& incident,
        incident.has(Ailment::probe_fails)))
     finding.severity = severity::kProblem;
   // What leaves the health ok is no problem.
-  const bool spoils = std::ranges::count(incident.symptoms, ToldAs::reason, &Symptom::told_as) > 0;
+  const bool spoils = std::ranges::contains(incident.symptoms, ToldAs::reason, &Symptom::told_as);
   if (!spoils && is_at_least(finding, severity::kProblem)) finding.severity = severity::kWarning;
   for (const Symptom& each : incident.symptoms) {
     if (finding.details.size() < kFindingDetailsMax) finding.details.push_back(each.text);

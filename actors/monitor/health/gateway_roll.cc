@@ -43,8 +43,8 @@ void GatewayRoll::on(const Envelope& envelope, const ReportGateway& request) {
 std::string GatewayRoll::standstill() const {
   if (world_.is_recovering()) return "the cluster needs a restore or a rebuild, or is in one";
   const std::vector<NodeView>& nodes = head_.cluster.map().nodes;
-  return std::ranges::count(nodes, NodeState::up, &NodeView::state) == 0 ? "no storage node is up"
-                                                                         : "";
+  return std::ranges::contains(nodes, NodeState::up, &NodeView::state) ? ""
+                                                                       : "no storage node is up";
 }
 
 bool GatewayRoll::is_of_removed_server(const Known& gateway) const {

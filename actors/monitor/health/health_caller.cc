@@ -29,7 +29,7 @@ lock::HealthRow compare_findings(const lock::HealthRow& before, bool sees_all, H
     if (is_known || is_loud(each)) after.findings.push_back(lock::KeptFinding::of(each));
   }
   for (const lock::KeptFinding& old : before.findings) {
-    if (std::ranges::count(news.findings, old.id, &HealthFinding::id) > 0) continue;
+    if (std::ranges::contains(news.findings, old.id, &HealthFinding::id)) continue;
     const bool has_ended = old.id == "no-leader" || (sees_all && !is_taken_in(old, news.findings));
     has_ended ? news.ended.push_back(old.id) : after.findings.push_back(old);
   }
@@ -143,7 +143,7 @@ void HealthCaller::on(const Envelope& envelope, const NoteOutage&) {
     return head_.service.refuse(envelope, known.error());
   last_->health = kHealthUnavailable;
   const auto outage = lock::KeptFinding::of(no_majority_finding({}, 0));
-  if (std::ranges::count(last_->findings, outage) == 0) last_->findings.push_back(outage);
+  if (!std::ranges::contains(last_->findings, outage)) last_->findings.push_back(outage);
   if (head_.replica.level() < kServersLevel) {
     return head_.service.answer_with(envelope, Result<HealthKept>(HealthKept()));
   }

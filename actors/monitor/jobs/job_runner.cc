@@ -63,7 +63,7 @@ std::optional<JobLane> JobRunner::next_lane(Slot& slot) {
   const JobPace pace = slot.job.pace();
   slot.looked_at = head_.bus.now();
   std::erase_if(slot.lanes, [&](const auto& lane) {
-    return !lane.second.runs && std::ranges::count(wanted, lane.first) == 0;
+    return !lane.second.runs && !std::ranges::contains(wanted, lane.first);
   });
   auto taken = static_cast<size_t>(
       std::ranges::count_if(slot.lanes, [](const auto& lane) { return lane.second.runs; }));

@@ -9,7 +9,7 @@ namespace {
 constexpr uint32_t kWritersPauseMs = 50;
 
 bool has_event(const std::vector<Event>& events, std::string_view topic) {
-  return std::ranges::count(events, topic, &Event::topic) > 0;
+  return std::ranges::contains(events, topic, &Event::topic);
 }
 
 bool may_remove_tree(Type type, const std::vector<Event>& events) {

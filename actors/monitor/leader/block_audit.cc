@@ -131,7 +131,7 @@ Result<bool> BlockAudit::is_known_loss(const BlockName& block, int64_t created_m
   };
   return std::ranges::any_of(losses, [&](const LossRow& loss) {
     return created_ms <= loss.time_ms &&
-           std::ranges::count(loss.groups, band_of(block.group), band_of) > 0;
+           std::ranges::contains(loss.groups, band_of(block.group), band_of);
   });
 }
 

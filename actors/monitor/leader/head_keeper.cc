@@ -30,7 +30,7 @@ bool HeadKeeper::is_own_head(NodeId node, const GetServerDuty& asked, const Memb
 // No number is given twice. A cluster that is being restored may still want the old data.
 bool HeadKeeper::was_removed(MemberId id) const {
   if (id == 0 || id > head_.replica.members().last_id || head_.cluster.rebuilding()) return false;
-  return member(id) == nullptr && std::ranges::count(head_.replica.places(), id, &Member::id) == 0;
+  return member(id) == nullptr && !std::ranges::contains(head_.replica.places(), id, &Member::id);
 }
 
 void HeadKeeper::hear(NodeId node, const GetServerDuty& asked, ServerDuty& duty) {
@@ -130,7 +130,7 @@ HeadPlan HeadKeeper::plan() const {
 bool HeadKeeper::is_chosen(NodeId node) const {
   const auto word = words_.find(node);
   return word != words_.end() && is_spare(node, word->second) &&
-         std::ranges::count(plan().joining, node) != 0;
+         std::ranges::contains(plan().joining, node);
 }
 
 void HeadKeeper::look() {

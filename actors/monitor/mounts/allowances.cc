@@ -60,7 +60,7 @@ Result<bool> any_user_has_quota(Rows& rows) {
 Result<Allowance> allow_queue(VersionedRows& rows, MountId mount, Ino directory, uint32_t owner,
                               LeaseRow& lease) {
   const Requester& who = rows.requester();
-  if (std::ranges::count(lease.owners, owner) == 0) lease.owners.push_back(owner);
+  if (!std::ranges::contains(lease.owners, owner)) lease.owners.push_back(owner);
   if ((owner != who.uid && !who.admin) || lease.owners.size() > kAllowanceOwnersMax) {
     return no_lease("it has no room for this owner", kAskForRoomAgainMs);
   }

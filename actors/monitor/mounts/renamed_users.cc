@@ -41,7 +41,7 @@ Result<void> add_removed_users(Rows& rows, const Batch& of_lock, UserRenames& re
   for (const auto& [key, value] : of_lock.changes()) {
     if (key[0] != lock::keys::kUser || value) continue;
     DFS_VALUE(const auto user, rows.get<lock::UserRow>(kLockRows + key));
-    if (!user || std::ranges::count(renames, user->uid, &UserRename::uid) != 0) continue;
+    if (!user || std::ranges::contains(renames, user->uid, &UserRename::uid)) continue;
     const std::string name = key.substr(1);
     renames.push_back({user->uid, name, name + "~" + std::to_string(user->uid)});
   }

@@ -16,7 +16,7 @@ Result<bool> are_snapshots_off(Rows& now, const std::string& path, std::vector<I
   all.erase(std::unique(all.begin(), all.end()), all.end());
   for (const Ino directory : all) {
     DFS_VALUE(const auto row, now.get<XattrRow>(keys::xattrs(directory)));
-    if (row && std::ranges::count(row->xattrs, kNoSnapshotsXattr, &Xattr::name) > 0) return true;
+    if (row && std::ranges::contains(row->xattrs, kNoSnapshotsXattr, &Xattr::name)) return true;
   }
   return false;
 }

@@ -14,7 +14,7 @@ namespace dfs {
 namespace {
 
 void add_visited(ObjectRow& row, PoolId pool) {
-  if (std::ranges::count(row.visited, pool) == 0) row.visited.push_back(pool);
+  if (!std::ranges::contains(row.visited, pool)) row.visited.push_back(pool);
 }
 
 Error move_refused(Code code, ObjectId object, const std::string& why) {
@@ -82,9 +82,9 @@ Result<std::optional<BlockVerdict>> verdict_of_move(Rows& rows, const ClusterVie
   const std::optional<BlockVerdict> none;
   if (object.state == ObjectState::dead || object.visited.empty()) return none;
   const GroupView* const group = cluster.group(block.group);
-  if (group == nullptr || std::ranges::count(object.visited, group->pool) == 0) return none;
+  if (group == nullptr || !std::ranges::contains(object.visited, group->pool)) return none;
   DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
-  const bool arrives = std::ranges::count(moves, ObjectMove{block.object, group->pool}) > 0;
+  const bool arrives = std::ranges::contains(moves, ObjectMove{block.object, group->pool});
   const GroupView* const home = cluster.group(object.layout(block.object).group_of(block.index));
   if (arrives || home == nullptr) return std::optional(BlockVerdict{Verdict::pending});
   if (home->pool == group->pool) return none;

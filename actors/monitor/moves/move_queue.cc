@@ -105,8 +105,8 @@ Result<void> MoveQueue::examine_object(Rows& rows, const ClusterView& cluster, O
   DFS_VALUE(const bool rewrites, needs_rewrite(rows, cluster, *row, to->id));
   if (!pool || (is_there && !rewrites)) return {};
   const PoolView& from = cluster.pool(*pool);
-  if (std::ranges::count(file.colder, from.name) > 0) return {};
-  if (for_rules_ && !is_there && std::ranges::count(row->left, to->id) > 0) return {};
+  if (std::ranges::contains(file.colder, from.name)) return {};
+  if (for_rules_ && !is_there && std::ranges::contains(row->left, to->id)) return {};
   DFS_VALUE(const bool fits, encryption_fits(rows, id, *row, from, *to));
   const auto is_it = [&](const MoveBatch::Item& item) { return item.move.object == id; };
   if (!fits) {

@@ -165,7 +165,7 @@ Result<void> MoveWalk::visit_bucket(Rows& rows, std::string_view value) {
   DFS_VALUE(const auto tally, tally_of(rows, bucket.ino));
   if (tally && is_settled(tally->changed_ms)) return {};
   DFS_VALUE(const std::vector<Ino> way, way_down_to(rows, bucket.ino));
-  if (std::ranges::count(way, root_) + std::ranges::count(way_, bucket.ino) > 0) {
+  if (std::ranges::contains(way, root_) || std::ranges::contains(way_, bucket.ino)) {
     stack_.push_back({Kind::key_versions, keys::with_u64(keys::kKeyVersion, bucket.ino)});
   }
   return {};

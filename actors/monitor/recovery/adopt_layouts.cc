@@ -25,7 +25,7 @@ void note_leftovers(ObjectRow& row, const std::vector<GroupId>& groups,
                     const ClusterView& cluster) {
   for (const GroupId id : groups) {
     const GroupView* const group = cluster.group(id);
-    if (group == nullptr || std::ranges::count(row.visited, group->pool) > 0) continue;
+    if (group == nullptr || std::ranges::contains(row.visited, group->pool)) continue;
     row.visited.push_back(group->pool);
   }
 }

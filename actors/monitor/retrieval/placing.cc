@@ -45,7 +45,7 @@ RetrievalCursor cursor_behind(const RetrievedItem& item) {
 
 void Placing::add_note(const std::string& note) {
   std::vector<std::string>& notes = order.view.notes;
-  if (notes.size() < kNotesMax && std::ranges::count(notes, note) == 0) notes.push_back(note);
+  if (notes.size() < kNotesMax && !std::ranges::contains(notes, note)) notes.push_back(note);
 }
 
 Result<InodeRow> Placing::new_inode(const RetrievedItem& item) const {

@@ -39,14 +39,14 @@ Task<Result<JobStep>> Retriever::step(JobLane lane, JobGate& gate) {
     runs_[lane] = std::make_shared<RestoreRun>(world_, gate, points_, lane);
   const std::shared_ptr<RestoreRun> run = runs_[lane];
   const Result<void> done = DFS_AWAIT(run->step());
-  if (std::ranges::count(lanes(), lane) == 0) co_return JobStep();
+  if (!std::ranges::contains(lanes(), lane)) co_return JobStep();
   DFS_CO_CHECK(done);
   co_return JobStep{.more = true, .deleted = 1};  // so the runner forgets an earlier trouble
 }
 
 Task<Result<JobStep>> Retriever::clear() {
   const std::vector<JobLane> wanted = lanes();
-  std::erase_if(runs_, [&](const auto& run) { return std::ranges::count(wanted, run.first) == 0; });
+  std::erase_if(runs_, [&](const auto& run) { return !std::ranges::contains(wanted, run.first); });
   Rows rows(world_.head.table);
   DFS_CO_VALUE(const auto order, next_to_clear(rows));
   if (order) DFS_AWAIT_OK(apply_command(world_.head, ClearRetrievals()));

@@ -144,7 +144,7 @@ class EntryLists {
 }  // namespace
 
 bool is_change(const std::string& topic) {
-  return std::find(kChanges.begin(), kChanges.end(), topic) != kChanges.end();
+  return std::ranges::contains(kChanges, topic);
 }
 
 Result<void> list_for_audience(PendingRows& rows, uint32_t level,

@@ -27,7 +27,7 @@ struct MaintenanceRow {
   std::vector<NodeId> nodes = {};
   int64_t until_ms = 0;
   std::string by = {};
-  bool has(NodeId node) const { return std::ranges::count(nodes, node) != 0; }
+  bool has(NodeId node) const { return std::ranges::contains(nodes, node); }
   DFS_FIELDS(nodes, until_ms, by)
 };
 

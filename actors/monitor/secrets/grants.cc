@@ -28,7 +28,7 @@ std::vector<NodeId> nodes_to_tag(std::span<const GroupRoute> routes) {
   std::vector<NodeId> nodes;
   for (const GroupRoute& route : routes) {
     for (const GroupMember& member : route.members) {
-      if (std::ranges::count(nodes, member.node) == 0) nodes.push_back(member.node);
+      if (!std::ranges::contains(nodes, member.node)) nodes.push_back(member.node);
       if (nodes.size() > kGrantTagsMax) return {};
     }
   }
@@ -61,7 +61,7 @@ Blob Grants::make_to_read(const Layout& layout, const Requester& who,
   known.forget(name);
   std::vector<GroupRoute> own;
   for (const GroupRoute& route : routes) {
-    if (std::ranges::count(layout.groups, route.group) > 0) own.push_back(route);
+    if (std::ranges::contains(layout.groups, route.group)) own.push_back(route);
   }
   return known.remember(name, {make(layout.object, BlockRight::read, who, own), now_ms})->grant;
 }

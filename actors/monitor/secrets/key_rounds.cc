@@ -43,7 +43,7 @@ std::vector<std::string> KeyRounds::needed_keys(const std::string& first) const 
 // Each leader chooses the same head, also while the order of the former leader is on its way.
 KeyChange KeyRounds::next_step() const {
   for (const auto& [head, word] : words_) {
-    if (std::ranges::count(word.keys, key_) == 0) return {kLearnKeyRound, head};
+    if (!std::ranges::contains(word.keys, key_)) return {kLearnKeyRound, head};
   }
   for (const auto& [head, word] : words_) {
     if (word.keys.front() != key_) return {kServeKeyRound, head};
@@ -66,7 +66,7 @@ Result<KeyChange> KeyRounds::advance(const Blob& secret, const std::vector<Membe
   asked_ = now;
   is_safe_ = false;
   std::erase_if(words_,
-                [&](const auto& word) { return std::ranges::count(heads, word.first) == 0; });
+                [&](const auto& word) { return !std::ranges::contains(heads, word.first); });
   for (const MemberId head : heads) DFS_CHECK(check_settled(head, now));
   if (const KeyChange step = next_step(); step != step_) {
     step_ = step;

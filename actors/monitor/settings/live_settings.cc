@@ -98,7 +98,7 @@ bool LiveSettings::holds_back(const Envelope& envelope) {
   constexpr Type kOfLogIns[] = {Type::LogIn,        Type::BeginOidcLogIn, Type::FinishOidcLogIn,
                                 Type::GetSignUp,    Type::AddUser,        Type::AssumeWebRole,
                                 Type::OpenAccessKey};
-  if (!opening_ || std::ranges::count(kOfLogIns, envelope.header.type) == 0) return false;
+  if (!opening_ || !std::ranges::contains(kOfLogIns, envelope.header.type)) return false;
   head_.service.refuse(envelope,
                        {Code::unavailable, "this head takes new settings; ask again", {}, 20});
   return true;

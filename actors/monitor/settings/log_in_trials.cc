@@ -34,7 +34,7 @@ Result<void> check_trial(const SettingCatalog& catalog, const SettingValues& sto
   for (const auto& pair : kSecretsOfServers) {
     const std::string secret = pair.first;
     const std::string server = pair.second;
-    if (std::ranges::count(changes, server, &SettingChange::name) == 0) continue;
+    if (!std::ranges::contains(changes, server, &SettingChange::name)) continue;
     const auto last = std::find_if(changes.rbegin(), changes.rend(),
                                    [&](const SettingChange& each) { return each.name == secret; });
     const bool is_named = last != changes.rend();

@@ -23,7 +23,7 @@ Result<void> bind_role_user(Rows& accounts, std::string& entry) {
   const auto refusal = [](const std::string& why) {
     return Result<void>(Code::usage, "sts-role: " + why);
   };
-  if (entry.find(',') != entry.npos) {
+  if (entry.contains(',')) {
     return refusal("a rule has no comma; write ? for it, or give the setting once for each role");
   }
   const std::string rule = entry.substr(entry.find('=') + 1);

@@ -77,7 +77,7 @@ Result<bool> VaultLedger::is_left_out(const ObjectRow& object) {
   DFS_VALUE(const LeftOutRow* const row, left_out());
   if (row->pools.empty() || object.groups.empty()) return false;
   DFS_VALUE(const PoolId pool, meant_pool(rows_, object.groups.front()));
-  return std::ranges::count(row->pools, pool) > 0;
+  return std::ranges::contains(row->pools, pool);
 }
 
 Result<bool> VaultLedger::has_snapshot_since(LogIndex index) {

@@ -11,7 +11,7 @@ namespace dfs::tls {
 
 std::string address_bytes(const std::string& name) {
   std::array<char, 16> bytes{};
-  if (name.find('\0') != name.npos) return {};
+  if (name.contains('\0')) return {};
   if (::inet_pton(AF_INET, name.c_str(), bytes.data()) == 1) return {bytes.data(), 4};
   if (::inet_pton(AF_INET6, name.c_str(), bytes.data()) == 1) return {bytes.data(), 16};
   return {};
@@ -51,7 +51,7 @@ bool is_private_name(const std::string& name) {
     constexpr std::array kEnds = {".local", ".localdomain", ".lan", ".internal", ".home.arpa"};
     const auto is_its_end = [&](const char* end) { return name.ends_with(end); };
     return !name.starts_with('*') &&
-           (name.find('.') == name.npos || std::ranges::any_of(kEnds, is_its_end));
+           (!name.contains('.') || std::ranges::any_of(kEnds, is_its_end));
   }
   const auto first = static_cast<unsigned char>(bytes[0]);
   const auto second = static_cast<unsigned char>(bytes[1]);

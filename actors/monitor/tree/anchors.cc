@@ -66,7 +66,7 @@ Result<bool> is_made_for(Rows& rows, const lock::SessionRow& session, const Occu
 }  // namespace
 
 bool Occupant::is_at(const Anchor& former) const {
-  return former.is_file == anchor.is_file && std::ranges::count(way, former.directory) != 0;
+  return former.is_file == anchor.is_file && std::ranges::contains(way, former.directory);
 }
 
 bool Occupant::is_of_successor(uint32_t uid, int64_t since_ms) const {

@@ -28,7 +28,7 @@ FieldSet fields_unknown_to_mounts() {
   size_t place = 0;
   const InodeRow any;
   InodeRow::each_field(any, [&](const char* name, const auto&) {
-    unknown[place++] = std::ranges::count(kKnownToMounts, std::string_view(name)) == 0;
+    unknown[place++] = !std::ranges::contains(kKnownToMounts, std::string_view(name));
   });
   return unknown;
 }

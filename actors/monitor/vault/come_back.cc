@@ -56,7 +56,7 @@ Result<bool> awaits_fetch(VersionedRows& rows, const ObjectRow& object,
   if (command.lost_groups.empty()) return object.absence != Absence::none;
   DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
   return object.groups == command.lost_groups &&
-         std::ranges::count(moves, command.stored.layout.object, &ObjectMove::object) == 0;
+         !std::ranges::contains(moves, command.stored.layout.object, &ObjectMove::object);
 }
 
 }  // namespace

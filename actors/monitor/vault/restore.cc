@@ -126,7 +126,7 @@ Result<void> unset_webhooks(Table& table, uint64_t version, const Impose& impose
   DFS_VALUE(command.base, lock::settings_version(rows));
   DFS_VALUE(const auto stored, lock::stored_settings(rows));
   for (const lock::StoredSetting& each : stored) {
-    if (each.name.find("webhook") != each.name.npos || each.name == "health-heartbeat")
+    if (each.name.contains("webhook") || each.name == "health-heartbeat")
       command.unset.push_back(each.name);
   }
   return command.unset.empty() ? Result<void>() : impose(command);

@@ -99,7 +99,7 @@ Result<void> lose_shapes(VersionedRows& rows, const ClusterView& cluster) {
     DFS_VALUE(PoolRow pool, rows.require<PoolRow>(keys::pool(view.name)));
     WantedShape wanted{view.name, pool};
     if (own.grows && view.name == kDefaultPool) wanted.pool.replicas = std::max(pool.replicas, 2u);
-    const bool is_known = std::ranges::count(shapes.wanted, view.name, &WantedShape::name) > 0;
+    const bool is_known = std::ranges::contains(shapes.wanted, view.name, &WantedShape::name);
     const bool is_stand_in = shapes.meant(view.id) != view.id;
     if (!is_known && !is_stand_in && (wanted.pool.replicas > 1 || needs_own_groups(pool))) {
       shapes.wanted.push_back(std::move(wanted));

@@ -182,7 +182,7 @@ Task<Result<void>> TableCheck::read_of_chain(std::string name, bool is_sample) {
 }
 
 bool TableCheck::was_bad(const std::string& name) const {
-  return std::ranges::count(inspection_.open.proof.lost.bad_keys, name) > 0;
+  return std::ranges::contains(inspection_.open.proof.lost.bad_keys, name);
 }
 
 void TableCheck::note_bad(const std::string& name, const Error& error) {

@@ -122,7 +122,7 @@ bool ChangeQueue::join(const ChangeInode& change, const PendingChange& alone) {
 bool ChangeQueue::has_set_times_of(const InodeInfo& inode) const {
   const auto sets_them = [&](const Waiting& each) {
     if (inode.type == FileType::directory) {
-      return !each.is_of_inode() && std::ranges::count(each.touched, inode.ino) > 0;
+      return !each.is_of_inode() && std::ranges::contains(each.touched, inode.ino);
     }
     return each.subject() == inode.ino && (each.writes || each.change.type == Type::MakeInode);
   };

@@ -162,7 +162,7 @@ bool Foresight::is_allowed(uint32_t owner, PendingChange& pending) {
   const Growth& more = pending.growth;
   if (more.bytes > allowance.bytes || more.files > allowance.files) return false;
   const bool grows = more.bytes > 0 || more.files > 0;
-  if (!grows || allowance.any_owner || std::ranges::count(allowance.owners, owner) > 0) return true;
+  if (!grows || allowance.any_owner || std::ranges::contains(allowance.owners, owner)) return true;
   const bool may_ask = (owner == who_.uid || who_.admin) && !lease.refused_owners.contains(owner) &&
                        allowance.owners.size() + lease.refused_owners.size() < kAllowanceOwnersMax;
   if (may_ask) inquiry_.lack({Lack::Kind::room, lease.lease.ino, {}, owner});

@@ -63,7 +63,7 @@ std::pair<HeldLease*, const CachedName*> HeldLeases::below(Ino directory, const 
 
 bool HeldLeases::is_on_any_way(Ino directory) const {
   return held_.contains(directory) || std::ranges::any_of(held_, [&](const auto& each) {
-           return std::ranges::count(each.second.way, directory, &CachedName::directory) > 0;
+           return std::ranges::contains(each.second.way, directory, &CachedName::directory);
          });
 }
 
@@ -140,7 +140,7 @@ HeldLeases::Sent HeldLeases::prepare(RenewMount& request, bool is_idle) const {
   for (const auto& [ino, held] : held_) {
     for (const CachedName& step : held.way) {
       const bool has_room = request.above.size() < kLeaseDepthMax;
-      if (has_room && std::ranges::count(request.above, step.directory) == 0) {
+      if (has_room && !std::ranges::contains(request.above, step.directory)) {
         request.above.push_back(step.directory);
       }
     }
@@ -306,7 +306,7 @@ void HeldLeases::tick() {
   std::vector<Return> returns;
   add_least_used(returns);
   for (const auto& [ino, held] : held_) {
-    if (held.returning || std::ranges::count(returns, ino, &Return::ino) > 0) continue;
+    if (held.returning || std::ranges::contains(returns, ino, &Return::ino)) continue;
     if (held.usable == LeaseKind::none ||
         (held.usable == LeaseKind::locks && now - held.used >= kIdleLocks)) {
       returns.push_back({ino});

@@ -115,7 +115,7 @@ bool Inquiry::knows_all_names(CachedInode& directory) {
 }
 
 bool Inquiry::confirms(const CachedName& cached) {
-  if (lease_ != nullptr && std::ranges::count(lease_->way, cached) > 0) return true;
+  if (lease_ != nullptr && std::ranges::contains(lease_->way, cached)) return true;
   const CachedName* const step = memory_.leases.below(cached.directory, &cached.name).second;
   if (step != nullptr) return step->ino == cached.ino;
   CachedInode* const known = memory_.tree.find(cached.ino);

@@ -122,7 +122,7 @@ Task<void> LeaseWishes::take(TakeLease request) {
   memory_.leases.add(std::move(reply->grant), request.as.holder);
   std::vector<Repeat> repeats;
   for (Asked& asked : recent_) {
-    if (asked.repeat && std::ranges::count(asked.chain, request.ino) > 0) {
+    if (asked.repeat && std::ranges::contains(asked.chain, request.ino)) {
       repeats.push_back(std::exchange(asked.repeat, nullptr));
     }
   }

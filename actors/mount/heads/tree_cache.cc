@@ -120,7 +120,7 @@ void TreeCache::link(const NameIn& name, const InodeInfo& info, LogIndex index) 
     forget_extras(inode);
     update(info, index);
   }
-  if (std::ranges::count(inode.names, name) == 0) inode.names.push_back(name);
+  if (!std::ranges::contains(inode.names, name)) inode.names.push_back(name);
 }
 
 void TreeCache::unlink(const NameIn& name) {

@@ -65,7 +65,7 @@ Result<Api> Api::of_this_pod() {
   if (host == nullptr || port == nullptr || !space) {
     return Error{Code::usage, "this command runs in a pod with a service account; use the chart"};
   }
-  const bool is_ipv6 = std::string_view(host).find(':') != std::string_view::npos;
+  const bool is_ipv6 = std::string_view(host).contains(':');
   const std::string url =
       "https://" + (is_ipv6 ? "[" + std::string(host) + "]" : std::string(host)) + ":" + port;
   DFS_CHECK(lock::parse_web_address(url));

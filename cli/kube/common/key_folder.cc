@@ -25,7 +25,7 @@ Result<SecretData> read_key_folder(const std::string& folder) {
 std::string settings_text(const SecretData& keys, const std::string& folder) {
   std::string text;
   for (const auto& [name, value] : keys) {
-    if (name.find('.') != std::string::npos) continue;
+    if (name.contains('.')) continue;
     std::vector<std::string> values;
     std::istringstream lines(name.ends_with("-file") ? folder + "/" + name : value);
     for (std::string line; std::getline(lines, line);) values.push_back(json_quote(line));

@@ -50,7 +50,7 @@ Result<VolumeOptions> parse_volume_options(const std::vector<std::string>& flags
                        "snapshots=no, ro or noexec"};
     }
   }
-  const auto has = [&](const char* word) { return std::ranges::count(words, word) > 0; };
+  const auto has = [&](const char* word) { return std::ranges::contains(words, word); };
   if (has("write-back") && (has("leases=off") || has("leases=no") || has("leases=false"))) {
     return Error{Code::invalid, "write-back needs leases; take one of the two out of mountOptions"};
   }

@@ -41,7 +41,7 @@ Task<Result<bool>> check_invitations(Client& client, SecretData& servers) {
   for (const char* key : {kHeadInvitationKey, kInvitationKey}) {
     Result<Invitation> invitation = parse_invitation(servers[key]);
     const std::string hash = invitation ? hash_of_token(invitation->token) : "";
-    if (invitation && std::ranges::count(open.tokens, hash, &JoinTokenView::hash) > 0) {
+    if (invitation && std::ranges::contains(open.tokens, hash, &JoinTokenView::hash)) {
       invitation->cluster_keys = words_in(servers[kClusterKeyKey]);
       servers[key] = invitation_text(*invitation);
     } else {
@@ -58,7 +58,7 @@ Task<Result<bool>> check_gateway_key(Client& client, std::string& key) {
     const Result<SessionList> page = DFS_AWAIT(client.sessions(request));
     if (page.code() == Code::not_found) break;
     DFS_CO_CHECK(page);
-    if (std::ranges::count(page->sessions, name, &SessionView::access_key) > 0) co_return true;
+    if (std::ranges::contains(page->sessions, name, &SessionView::access_key)) co_return true;
     if (!page->more || page->sessions.empty()) break;
     request.after = page->sessions.back().session;
   }

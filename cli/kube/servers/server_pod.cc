@@ -165,7 +165,7 @@ class ServerPod {
 
   Result<std::vector<std::string>> prepare(Start start) const {
     DFS_VALUE(SecretData settings, copy_keys(options_.settings, kSettingsCopy));
-    if (options_.address.find(':') != std::string::npos) {
+    if (options_.address.contains(':')) {
       settings.emplace("listen", "tcp://[::]:7000");
       settings.emplace("console-listen", "[::]:8080");
       settings.emplace("s3-listen", "[::]:9000");

@@ -28,8 +28,7 @@ bool has_more(const std::string& path) {
   const ssize_t got = ::llistxattr(path.c_str(), names.data(), names.size());
   if (got < 0) return true;
   names.resize(static_cast<size_t>(got));
-  return ('\0' + names).find(std::string("\0user.", 6)) != std::string::npos ||
-         names.find("system.posix_acl") != std::string::npos;
+  return ('\0' + names).contains(std::string("\0user.", 6)) || names.contains("system.posix_acl");
 }
 
 // Fills `info` for the entry that was `found` at `path`. Returns errno, or 0.

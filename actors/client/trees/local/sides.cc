@@ -49,8 +49,7 @@ bool keeps_modes(const std::string& path) {
   struct statfs about {};
   if (::statfs(path.c_str(), &about) != 0) return true;
   constexpr std::array<uint32_t, 5> kWithout = {0x4d44, 0x2011bab0, 0x5346544e, 0x7366746e, 0x482b};
-  return std::find(kWithout.begin(), kWithout.end(), static_cast<uint32_t>(about.f_type)) ==
-         kWithout.end();
+  return !std::ranges::contains(kWithout, static_cast<uint32_t>(about.f_type));
 }
 
 SyncEntry sync_entry_of(const InodeInfo& info, bool all) {

@@ -57,7 +57,7 @@ std::optional<int64_t> moment_in(Text text) {
     return *seconds <= INT64_MAX / 1000 ? std::optional(static_cast<int64_t>(*seconds) * 1000)
                                         : std::nullopt;
   }
-  return ms_of_iso_time(text.find('T') == text.npos ? text + "T00:00:00Z" : text);
+  return ms_of_iso_time(text.contains('T') ? text : text + "T00:00:00Z");
 }
 bool is_base64(Text value) {
   return from_base64(value).has_value();
@@ -130,7 +130,7 @@ std::string class_in_condition(const std::string& value) {
   for (size_t i = 0; i < value.size(); ++i) {
     if (value[i] == '*' || value[i] == '?') name[i] = value[i];
   }
-  return value.empty() || value.find("${") != value.npos ? value : name;
+  return value.empty() || value.contains("${") ? value : name;
 }
 
 }  // namespace
@@ -212,7 +212,7 @@ void Condition::take_value(const std::string& value, const BoundPrincipals* boun
 
 bool Condition::fits(const std::string& given, const Facts& facts) const {
   const auto uid = facts.find(kUserIdFact);
-  if (uid != facts.end() && std::ranges::count(uids_, uid->second.values.front()) > 0) return true;
+  if (uid != facts.end() && std::ranges::contains(uids_, uid->second.values.front())) return true;
   return std::ranges::any_of(values_, [&](Text value) {
     const std::optional<std::string> plain = with_variables(value, facts);
     return plain && test_->fits(*plain, given);
@@ -240,8 +240,7 @@ bool Condition::holds(const Facts& facts, Effect effect) const {
 }
 
 bool Condition::has_variable(std::string_view variable) const {
-  return std::ranges::any_of(values_,
-                             [&](Text value) { return value.find(variable) != value.npos; });
+  return std::ranges::any_of(values_, [&](Text value) { return value.contains(variable); });
 }
 
 bool Condition::names_askers() const {

@@ -155,12 +155,12 @@ bool has_name(const Names& names, const auto& fits) {
 
 bool has_asker(const Principals& principals, const Attempt& attempt) {
   const auto name = attempt.facts.find(kUserNameFact);
-  const auto is_named = [&](uint32_t gid) { return std::ranges::count(principals.gids, gid) > 0; };
+  const auto is_named = [&](uint32_t gid) { return std::ranges::contains(principals.gids, gid); };
   const bool is_one = principals.everybody ||
-                      (attempt.uid && std::ranges::count(principals.uids, *attempt.uid) > 0) ||
+                      (attempt.uid && std::ranges::contains(principals.uids, *attempt.uid)) ||
                       std::ranges::any_of(attempt.gids, is_named) ||
                       (name != attempt.facts.end() &&
-                       std::ranges::count(principals.names, name->second.values.front()) > 0);
+                       std::ranges::contains(principals.names, name->second.values.front()));
   return is_one != principals.negated;
 }
 
@@ -255,7 +255,7 @@ bool Policy::names_groups() const {
 }
 
 bool Policy::has_variable(std::string_view variable) const {
-  const auto is_in_text = [&](const std::string& text) { return text.find(variable) != text.npos; };
+  const auto is_in_text = [&](const std::string& text) { return text.contains(variable); };
   const auto is_in_condition = [&](const Condition& each) { return each.has_variable(variable); };
   return std::ranges::any_of(statements_, [&](const Statement& statement) {
     return std::ranges::any_of(statement.resources.patterns, is_in_text) ||
