@@ -59,4 +59,5 @@ add_executable(zdfs-kube
   zdfs_kube.cc)
 target_link_libraries(zdfs-kube PRIVATE
   dfs_commands dfs_csi_protocol dfs_kube dfs_registration_protocol CLI11::CLI11)
-target_compile_options(zdfs-kube PRIVATE -fexceptions)
+# The Abseil of Debian 12 includes <ciso646>, which warns that it is obsolete.
+target_compile_options(zdfs-kube PRIVATE -fexceptions -Wno-cpp)

@@ -153,8 +153,8 @@ class Planner {
     if (emptied) plan_.clears.insert(plan_.clears.end(), first, plan_.removals.end());
     plan_.removals.erase(first, plan_.removals.end());
     if (!emptied) co_return refuse_if_needed(left);
-    left.theirs.reset();
-    DFS_AWAIT(take_leaf(left));
+    const Named fresh{left.path, left.ours, std::nullopt};
+    DFS_AWAIT(take_leaf(fresh));
   }
 
   // What the target has stays. That is a failure if the source needs the name.
