@@ -38,8 +38,10 @@ def product_layer(bin_directory):
     programs["/usr/sbin/mount.zdfs"] = f"{bin_directory}/mount.zdfs"
     loaded = [path for name in ("libcrypto.so.3", "libcurl-gnutls.so.4")
               for path in glob.glob(f"/lib/*/{name}")]
+    # The loader of this machine may prefer a folder that the loader of the image does not search.
+    usual = os.environ | {"LD_LIBRARY_PATH": os.path.dirname(loaded[0])}
     told = subprocess.run(["ldd", *programs.values(), *loaded], check=True, capture_output=True,
-                          text=True).stdout
+                          text=True, env=usual).stdout
     libraries = {path: path for path in loaded + re.findall(r"(/\S+) \(0x", told)}
     return layer({path: read_bytes(source) for path, source in (programs | libraries).items()})
 

@@ -22,6 +22,7 @@ namespace dfs::kube {
 namespace {
 
 constexpr size_t kProgramBytesMax = 1 << 30;
+constexpr const char* kLoaderCache = "/etc/ld.so.cache";
 
 // A file that has these bytes stays as it is. Any other one gets replaced by a rename.
 Result<void> place_file(const std::string& path, const std::string& bytes, mode_t mode) {
@@ -112,6 +113,8 @@ Result<void> MountHouse::install(const std::string& program) const {
   DFS_VALUE(const std::vector<std::string> libraries,
             libraries_of(program, plugin_ + "/mounts/libraries"));
   for (const std::string& library : libraries) DFS_CHECK(copy_into(root() + library, library));
+  // The loader finds a library outside of its usual folders only with this list.
+  if (::access(kLoaderCache, R_OK) == 0) DFS_CHECK(copy_into(root() + kLoaderCache, kLoaderCache));
   return copy_into(root() + kHouseProgram, program);
 }
 
