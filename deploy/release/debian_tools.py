@@ -1,4 +1,5 @@
 """Asks Debian's tools about packages and their licences."""
+import functools
 import re
 import subprocess
 from pathlib import Path
@@ -34,6 +35,22 @@ class Package(NamedTuple):
 
 def package_in(deb: Path) -> Package:
     return Package(*run("dpkg-deb", "--show", "--showformat", FIELDS, deb).split())
+
+
+@functools.cache
+def packaged_names(folder: Path) -> set[str]:
+    lines = run("dpkg-query", "--search", f"*/{folder.name}/*.so*").splitlines()
+    return {Path(line).name for line in lines}
+
+
+def packaged_library(link: Path) -> Path:
+    """Debian's file of this library. The link may lead to a newer one, of another compiler."""
+    packaged = packaged_names(link.parent)
+    files = [link.resolve(), *link.parent.glob(f"{link.name}.*")]
+    for file in files:
+        if file.name in packaged:
+            return file
+    raise SystemExit(f"{link} belongs to no package, so its licence and its source are unknown")
 
 
 def owners_of(files: Iterable[Path]) -> set[Package]:

@@ -8,7 +8,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from debian_tools import owners_of, run, table_of
+from debian_tools import owners_of, packaged_library, run, table_of
 from tar_files import compress, write_tar
 
 HERE = Path(__file__).resolve().parent
@@ -61,7 +61,7 @@ class Tarball:
         waiting = {self._loader, *LOADED_LATER}.union(*map(needed_by, self._programs))
         while waiting:
             name = waiting.pop()
-            found[name] = Path(f"/usr/lib/{self._processor}-linux-gnu", name)
+            found[name] = packaged_library(Path(f"/usr/lib/{self._processor}-linux-gnu", name))
             waiting |= set(needed_by(found[name])) - found.keys()
         return found
 

@@ -76,4 +76,5 @@ def the_programs_run_with_the_libraries_of_debian(t):
     for name in ("dfsd", "dfsctl", "mount.zdfs", "zdfs-kube"):
         Run([f"{t.bin}/{name}", "--help"], t.directory, os.environ | libraries).finish()
         section = Run(["readelf", "--dynamic", f"{t.bin}/{name}"], t.directory).finish().out
+        check("libstdc++" not in section, f"{name} needs the C++ library of the compiler")
         check("PATH)" not in section, f"{name} names a folder of the build machine: {section}")
