@@ -13,14 +13,14 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - run: sudo apt-get update && sudo apt-get install -y debootstrap debian-archive-keyring
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo env PATH="$PATH" DFS_TAG="$GITHUB_REF_NAME" deploy/release.sh
       - run: tar -xzf build/dist/zdfs-*-x86_64.tar.gz && cd zdfs-*-x86_64 && ./dfsd --version
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist
           path: build/dist/
@@ -37,7 +37,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: dist
       - run: sha256sum --check SHA256SUMS
