@@ -35,6 +35,10 @@ if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # Of a coroutine's frame in a file that is joined with others, GCC thinks that it is in a header.
   add_compile_options(-Wno-subobject-linkage)
 endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # clang warns of __COUNTER__, which all compilers have, and of the <ciso646> in Debian's doctest.
+  add_compile_options(-Wno-c2y-extensions -Wno-cpp)
+endif()
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   # All heads must compute the same rows. So char and rounding are those of x86-64.
   add_compile_options(-fsigned-char -ffp-contract=off -Wno-psabi)
