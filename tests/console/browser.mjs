@@ -13,8 +13,8 @@ export class Desk {
   // `out` has node_modules and gets the pictures. A step that takes over `wait_ms` fails.
   constructor(out, url, wait_ms = 60000) {
     const require = createRequire(join(out, "package.json"));
-    this.playwright = require("playwright-core");
     this.is_firefox = process.env.ZDFS_BROWSER === "firefox";
+    this.playwright = require(this.is_firefox ? "playwright-for-firefox" : "playwright-core");
     this.axe = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
     Object.assign(this, { out, url, wait_ms });
   }

@@ -26,8 +26,9 @@ fi
 
 PATH=$("$here/../../deploy/toolchain.sh" --node):$PATH
 # oidc-provider is the provider for log-ins by OpenID Connect.
-wanted=(playwright-core@1.66.1 axe-core@4.14.2 oidc-provider@9.17.0
-  eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0)
+# Firefox ESR needs an older Playwright: later versions send commands that it does not know.
+wanted=(playwright-core@1.66.1 playwright-for-firefox@npm:playwright-core@1.64.1
+  axe-core@4.14.2 oidc-provider@9.17.0 eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0)
 if [ "$(cat "$out/installed" 2> /dev/null)" != "${wanted[*]}" ]; then
   npm install --prefix "$out" --no-audit --no-fund --silent "${wanted[@]}"
   echo "${wanted[*]}" > "$out/installed"
