@@ -69,6 +69,18 @@ def without_micromamba_the_toolchain_says_what_to_install(t):
 
 
 @test
+def cmake_refuses_a_compiler_that_is_too_old_for_the_toolchain(t):
+    for kind, cross, old, new in (("GNU", "OFF", "15.9", "16.1"), ("GNU", "ON", "14.9", "15.1"),
+                                  ("Clang", "OFF", "21.9", "22.1")):
+        for version, wanted in ((old, 1), (new, 0)):
+            told = Run(["cmake", f"-DCMAKE_CXX_COMPILER_ID={kind}",
+                        f"-DCMAKE_CROSSCOMPILING={cross}",
+                        f"-DCMAKE_CXX_COMPILER_VERSION={version}", "-P",
+                        f"{ROOT}/deploy/cmake/compiler.cmake"], t.directory).finish(wanted).err
+            check_equal("deploy/toolchain.sh" in told, bool(wanted), f"advice in {told}")
+
+
+@test
 @shows("README.md")
 def the_programs_run_with_the_libraries_of_debian(t):
     """The loader of this machine may prefer the newer libraries of the compiler."""
