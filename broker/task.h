@@ -72,13 +72,13 @@ struct PromiseBase {
 
 template <class T>
 struct Promise : PromiseBase {
-  std::optional<T> value;
+  Slot<T> value;
   Task<T> get_return_object();
   template <class U>
   void return_value(U&& result) {
-    value.emplace(std::forward<U>(result));
+    value.fill(std::forward<U>(result));
   }
-  T take() { return std::move(*value); }
+  T take() { return std::move(value.get()); }
 };
 
 template <>
@@ -182,7 +182,7 @@ template <class T>
 class [[nodiscard]] Completion {
  public:
   struct State {
-    std::optional<T> value;
+    detail::Slot<T> value;
     std::coroutine_handle<> waiter;
     bool abandoned = false;
   };
@@ -190,8 +190,8 @@ class [[nodiscard]] Completion {
    public:
     explicit Fire(std::shared_ptr<State> state) : state_(std::move(state)) {}
     void operator()(T value) const {
-      if (state_->abandoned || state_->value) return;
-      state_->value.emplace(std::move(value));
+      if (state_->abandoned || state_->value.is_full()) return;
+      state_->value.fill(std::move(value));
       if (auto waiter = std::exchange(state_->waiter, nullptr)) waiter.resume();
     }
 
@@ -205,9 +205,9 @@ class [[nodiscard]] Completion {
   ~Completion() { state_->abandoned = true; }
 
   Fire fire() const { return Fire(state_); }
-  bool await_ready() const { return state_->value.has_value(); }
+  bool await_ready() const { return state_->value.is_full(); }
   void await_suspend(std::coroutine_handle<> waiter) { state_->waiter = waiter; }
-  T await_resume() { return std::move(*state_->value); }
+  T await_resume() { return std::move(state_->value.get()); }
 
  private:
   std::shared_ptr<State> state_;

@@ -10,6 +10,8 @@
 #include <string>
 #include <utility>
 
+#include "messages/slot.h"
+
 namespace dfs {
 
 // Numbered once, in hundreds per area. Unknown numbers from newer peers are kept as they are.
@@ -118,20 +120,20 @@ class [[nodiscard]] Result {
   Result(Code code, std::string text) : failure_(code, std::move(text)) {}
 
   explicit operator bool() const { return ok(); }
-  bool ok() const { return value_.has_value(); }
-  T& value() & { return *value_; }
-  const T& value() const& { return *value_; }
-  T&& value() && { return *std::move(value_); }
-  T& operator*() & { return *value_; }
-  const T& operator*() const& { return *value_; }
-  T* operator->() { return &*value_; }
-  const T* operator->() const { return &*value_; }
+  bool ok() const { return value_.is_full(); }
+  T& value() & { return value_.get(); }
+  const T& value() const& { return value_.get(); }
+  T&& value() && { return std::move(value_.get()); }
+  T& operator*() & { return value_.get(); }
+  const T& operator*() const& { return value_.get(); }
+  T* operator->() { return &value_.get(); }
+  const T* operator->() const { return &value_.get(); }
   Error& error() { return *failure_; }
   const Error& error() const { return *failure_; }
   Code code() const { return ok() ? Code::ok : error().code; }
 
  private:
-  std::optional<T> value_;
+  detail::Slot<T> value_;
   detail::Failure failure_;  // when there is no value
 };
 

@@ -13,6 +13,7 @@ dfs_test_suite(messages
   path_text_test.cc
   remembered_test.cc
   result_test.cc
+  slot_test.cc
   crypto/cipher_test.cc
   crypto/fence_proof_test.cc
   crypto/grant_test.cc
