@@ -104,6 +104,10 @@ void Command::runs(std::function<int(Context&)> run) {
   });
 }
 
+void Command::runs(std::unique_ptr<Action> action) {
+  runs([own = std::shared_ptr(std::move(action))](Context& context) { return own->run(context); });
+}
+
 Option Command::option(const std::string& name, std::string& value, const std::string& help) {
   const auto take = [&value](const std::string& text) { value = unshielded(text); };
   return filled_if_narrowing(name, parser_->add_option_function<std::string>(name, take, help));

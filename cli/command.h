@@ -78,9 +78,12 @@ class Command {
   template <class Options, class... More>
   std::decay_t<Options>& runs(int (*run)(Context&, Options, More...),
                               std::type_identity_t<More>... more) {
-    auto options = std::make_shared<std::decay_t<Options>>();
-    runs([=](Context& context) { return run(context, *options, more...); });
-    return *options;
+    const auto call = [=](Context& context, auto& options) {
+      return run(context, options, more...);
+    };
+    auto* const typed = new ActionWith<std::decay_t<Options>, decltype(call)>(call);
+    runs(std::unique_ptr<Action>(typed));
+    return typed->options;
   }
 
   // A name without a dash is a positional argument.
@@ -98,6 +101,20 @@ class Command {
   Option ignored_flag(const std::string& name, const std::string& help);  // people type it by habit
 
  private:
+  // The base class hides the type of the options, which keeps the code of each command small.
+  struct Action {
+    virtual ~Action() = default;
+    virtual int run(Context& context) = 0;
+  };
+  template <class Options, class Call>
+  struct ActionWith final : Action {
+    explicit ActionWith(const Call& its_call) : call(its_call) {}
+    int run(Context& context) override { return call(context, options); }
+    Call call;
+    Options options = Options();
+  };
+  void runs(std::unique_ptr<Action> action);
+
   CLI::App* parser_;
   Context* context_;
 };

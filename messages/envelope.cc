@@ -85,4 +85,26 @@ std::string to_string(const BlockId& id) {
   return text;
 }
 
+Envelope detail::envelope_with(Type type, std::string&& body, std::string&& to, Payload&& payload) {
+  Envelope envelope;
+  envelope.header.type = type;
+  envelope.header.to = std::move(to);
+  envelope.body = std::move(body);
+  envelope.payload = std::move(payload);
+  return envelope;
+}
+
+Envelope detail::reply_with(const Envelope& request, Type type, std::string&& body,
+                            Payload&& payload) {
+  Envelope envelope =
+      envelope_with(type, std::move(body), std::string(request.header.from), std::move(payload));
+  envelope.header.request = request.header.request;
+  envelope.header.trace = request.header.trace;
+  envelope.header.incarnation = request.header.incarnation;
+  envelope.link = request.link;
+  envelope.taken_ns = request.taken_ns;
+  envelope.answers = request.header.type;
+  return envelope;
+}
+
 }  // namespace dfs

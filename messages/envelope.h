@@ -61,6 +61,12 @@ struct Envelope {
 std::string encode_header(const Header& header);
 Result<Header> decode_header(std::string_view bytes);
 
+namespace detail {
+// The parts of envelope_of() and reply_to() that are the same for all messages.
+Envelope envelope_with(Type type, std::string&& body, std::string&& to, Payload&& payload);
+Envelope reply_with(const Envelope& request, Type type, std::string&& body, Payload&& payload);
+}  // namespace detail
+
 // A reply that says no.
 struct ErrorReply {
   uint16_t code = 0;
@@ -81,12 +87,7 @@ struct ErrorReply {
 // A fresh envelope holding `message`; the sender's Bus fills in `from`.
 template <Message T>
 Envelope envelope_of(const T& message, std::string to = {}, Payload payload = {}) {
-  Envelope envelope;
-  envelope.header.type = T::kType;
-  envelope.header.to = std::move(to);
-  envelope.body = encode(message);
-  envelope.payload = std::move(payload);
-  return envelope;
+  return detail::envelope_with(T::kType, encode(message), std::move(to), std::move(payload));
 }
 
 // What an actor keeps of a request that it answers later: all that reply_to() needs.
@@ -101,14 +102,7 @@ inline Envelope origin_of(const Envelope& request) {
 // The answer to `request`: same request and trace id, addressed to its sender, on its link.
 template <Message T>
 Envelope reply_to(const Envelope& request, const T& message, Payload payload = {}) {
-  Envelope envelope = envelope_of(message, request.header.from, std::move(payload));
-  envelope.header.request = request.header.request;
-  envelope.header.trace = request.header.trace;
-  envelope.header.incarnation = request.header.incarnation;
-  envelope.link = request.link;
-  envelope.taken_ns = request.taken_ns;
-  envelope.answers = request.header.type;
-  return envelope;
+  return detail::reply_with(request, T::kType, encode(message), std::move(payload));
 }
 inline Envelope reply_to(const Envelope& request, const Error& error) {
   return reply_to(request, ErrorReply::of(error));

@@ -110,10 +110,10 @@ void Session::post(std::function<void(Client&)> step) {
       [step = std::move(step)](Actor& actor) { step(static_cast<Client&>(actor)); });
 }
 
-Result<void> Session::run_to_end(std::function<Task<void>(Client&)> flow) {
+Result<void> Session::run_to_end(std::shared_ptr<Run> run) {
   DFS_CHECK(ready());
   auto waiting = std::make_shared<Waiting>();
-  waiting->flow = std::move(flow);
+  waiting->flow = [run = std::move(run)](Client& client) { return run->start(client); };
   std::future<Result<void>> outcome = waiting->promise.get_future();
   const std::weak_ptr<Waiting> watched = waiting;
   post([waiting = std::move(waiting)](Client& client) mutable {

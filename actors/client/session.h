@@ -57,12 +57,10 @@ class Session {
   // Fails with `cancelled` or `stopping` when it was ended before it was done.
   template <class T>
   Result<T> run(std::function<Task<Result<T>>(Client&)> flow) {
-    auto outcome = std::make_shared<std::optional<Result<T>>>();
-    const Result<void> ran = run_to_end([flow = std::move(flow), outcome](Client& client) {
-      return keep_outcome<T>(&flow, &client, outcome);
-    });
-    if (!ran) return ran.error();
-    return std::move(**outcome);
+    auto* const typed = new RunOf<T>(std::move(flow));
+    const std::shared_ptr<Run> owner(static_cast<Run*>(typed));
+    DFS_CHECK(run_to_end(owner));
+    return std::move(typed->outcome.get());
   }
 
   // Runs `step` on the client's thread, soon; to listen to events, for example.
@@ -87,15 +85,25 @@ class Session {
   Result<RemoveReply> remove(std::string path, bool recursive = false);
 
  private:
+  // One call of run(). The base class hides its type, which keeps the code of each call small.
+  struct Run {
+    virtual ~Run() = default;
+    virtual Task<void> start(Client& client) = 0;
+  };
   template <class T>
-  static Task<void> keep_outcome(const std::function<Task<Result<T>>(Client&)>* flow,
-                                 Client* client,
-                                 std::shared_ptr<std::optional<Result<T>>> outcome) {
-    Result<T> result = DFS_AWAIT((*flow)(*client));
-    outcome->emplace(std::move(result));
-  }
+  struct RunOf final : Run {
+    using Flow = std::function<Task<Result<T>>(Client&)>;
+    explicit RunOf(Flow its_flow) : flow(std::move(its_flow)) {}
+    Task<void> start(Client& client) override {
+      const Flow own = std::move(flow);  // so its captures end on the client's thread
+      Result<T> result = DFS_AWAIT(own(client));
+      outcome.fill(std::move(result));
+    }
+    Flow flow;
+    detail::Slot<Result<T>> outcome;
+  };
 
-  Result<void> run_to_end(std::function<Task<void>(Client&)> flow);
+  Result<void> run_to_end(std::shared_ptr<Run> run);
 
   std::atomic<bool> cancelled_{false};
   static_assert(std::atomic<bool>::is_always_lock_free);

@@ -96,6 +96,17 @@ void Service::change_with(const Envelope& envelope, Type type, std::string body)
       [this](const Envelope& origin, const Result<Outcome>& outcome) { answer(origin, outcome); });
 }
 
+void Service::propose_encoded(Type type, std::string body,
+                              std::function<void(Result<Outcome>)> done) {
+  Command entry;
+  entry.type = type;
+  entry.body = std::move(body);
+  service_replica_.propose(std::move(entry),
+                           [this, in = reigns, done = std::move(done)](auto outcome) {
+                             if (in == reigns) done(std::move(outcome));
+                           });
+}
+
 Command Service::command_for(const Header& request, Type type, std::string body) const {
   Command command;
   command.type = type;

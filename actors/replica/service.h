@@ -78,14 +78,9 @@ class Service {
   // even if it leads again by then.
   template <Message M>
   void propose(const M& command, std::function<void(Result<Outcome>)> done) {
-    Command entry;
-    entry.type = M::kType;
-    entry.body = encode(command);
-    service_replica_.propose(std::move(entry),
-                             [this, in = reigns, done = std::move(done)](auto outcome) {
-                               if (in == reigns) done(std::move(outcome));
-                             });
+    propose_encoded(M::kType, encode(command), std::move(done));
   }
+  void propose_encoded(Type type, std::string body, std::function<void(Result<Outcome>)> done);
 
   void answer(const Envelope& request, const Result<Outcome>& outcome);
   template <Message T>

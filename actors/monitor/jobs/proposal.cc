@@ -5,6 +5,19 @@
 
 namespace dfs {
 
+Proposal::Proposal(const Leadership& head, Type type, std::string body)
+    : bus_(head.bus),
+      state_(std::make_shared<State>()),
+      send_([&head, type, body = std::move(body), state = state_] {
+        state->outcome.reset();
+        head.service.propose_encoded(type, body, [state](Result<Outcome> outcome) {
+          state->outcome.emplace(std::move(outcome));
+          state->decided.notify();
+        });
+      }) {
+  send_();
+}
+
 Task<Result<Outcome>> Proposal::outcome() const {
   using std::chrono::milliseconds;
   const Instant end = bus_.now() + milliseconds(2 * kRecallMs);

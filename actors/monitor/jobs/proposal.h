@@ -15,18 +15,7 @@ namespace dfs {
 class Proposal {
  public:
   template <Message M>
-  Proposal(const Leadership& head, M command)
-      : bus_(head.bus),
-        state_(std::make_shared<State>()),
-        send_([&head, command = std::move(command), state = state_] {
-          state->outcome.reset();
-          head.service.propose(command, [state](Result<Outcome> outcome) {
-            state->outcome.emplace(std::move(outcome));
-            state->decided.notify();
-          });
-        }) {
-    send_();
-  }
+  Proposal(const Leadership& head, const M& command) : Proposal(head, M::kType, encode(command)) {}
 
   // Fails if the log has lost the command.
   Task<Result<Outcome>> outcome() const;
@@ -38,6 +27,7 @@ class Proposal {
     std::optional<Result<Outcome>> outcome;
     Signal decided;
   };
+  Proposal(const Leadership& head, Type type, std::string body);
   Task<Result<Outcome>> decision() const;
 
   Bus& bus_;
@@ -48,7 +38,7 @@ class Proposal {
 // Fails if the log loses the command, or if its operation refuses it.
 template <Message M>
 Task<Result<void>> apply_command(const Leadership& head, M command) {
-  const Proposal proposal(head, std::move(command));
+  const Proposal proposal(head, command);
   DFS_AWAIT_OK(proposal.answer());
   co_return Result<void>();
 }
