@@ -1,6 +1,7 @@
 # This code parses and prints, and waits for the cluster. Only CLI11 needs exceptions. The sources
 # that include it are a part of their own, so one unit of each target compiles it.
 add_compile_options(${DFS_COLD} -fno-exceptions)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE ${DFS_COLD_FILES_JOINED})
 set(hot_client dfs_messages dfs_bus dfs_broker dfs_client)
 
 # What the programs share and the tests look at.

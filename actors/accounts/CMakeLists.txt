@@ -1,4 +1,5 @@
 add_compile_options(${DFS_COLD})
+set(CMAKE_UNITY_BUILD_BATCH_SIZE ${DFS_COLD_FILES_JOINED})
 
 # What is replicated.
 dfs_library(dfs_account_machine

@@ -16,7 +16,6 @@ dfs_library(dfs_monitor
   monitor.cc
   monitor_machine.cc
   news.cc
-  operation_table.cc
   recovery_guard.cc
   reign.cc
   server_requests.cc
@@ -317,7 +316,8 @@ dfs_library(dfs_monitor
   retrieval/restore_run.cc
   retrieval/retriever.cc
   retrieval/strangers.cc
-  retrieval/vault_object.cc)
+  retrieval/vault_object.cc
+  operation_table.cc)  # it needs much memory, so it joins the last and shortest unit
 pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 target_link_libraries(dfs_monitor
   PUBLIC dfs_messages dfs_archive dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica

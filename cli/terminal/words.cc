@@ -10,7 +10,7 @@ namespace dfs::cli {
 namespace {
 
 constexpr std::string_view kBlanks = " \t\r\n";
-constexpr std::string_view kSpecial = " \t\n\\'\"#$&*()[]{}<>?;|`!~";
+constexpr std::string_view kSpecialInWords = " \t\n\\'\"#$&*()[]{}<>?;|`!~";
 
 // Reads one line; `at` moves on.
 class Splitter {
@@ -161,7 +161,7 @@ std::string open_quoted_word(std::string_view word, char quote) {
     if (quote == '\'' && letter == '\'') {
       text += "'\\''";
     } else {
-      const std::string_view special = quote == 0     ? kSpecial
+      const std::string_view special = quote == 0     ? kSpecialInWords
                                        : quote == '"' ? std::string_view("\\\"$`")
                                        : quote == '$' ? std::string_view("\\'")
                                                       : std::string_view();
@@ -182,7 +182,7 @@ std::string quoted_word(std::string_view word, char quote) {
 std::string typed_word(std::string_view word) {
   const std::string shown = printable(word);
   if (shown != word) return shown;
-  const bool plain = !word.empty() && word.find_first_of(kSpecial) == std::string_view::npos;
+  const bool plain = !word.empty() && word.find_first_of(kSpecialInWords) == std::string_view::npos;
   return plain ? shown : quoted_word(word, '\'');
 }
 

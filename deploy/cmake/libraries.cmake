@@ -9,8 +9,10 @@ endfunction()
 # Cold code runs rarely, or mostly waits for other code. A release build optimizes it only a little.
 # At that level GCC cannot tell whether a variable has a value.
 set(DFS_COLD $<$<CONFIG:Release>:-Og> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+# Cold code needs less memory to compile, so a unit joins more of its files.
+set(DFS_COLD_FILES_JOINED 40)
 
-# dfs_part(TARGET NAME OPTIONS option… SOURCES start…) compiles some sources of a target with
+# dfs_part(TARGET NAME OPTIONS option… SOURCES start…) compiles some cold sources of a target with
 # further options: those whose paths have one of the starts. CMake never joins sources that have
 # options of their own, so these move into an object library. Call it when the target is complete.
 # The sources after EXCEPT stay in the target.
@@ -34,6 +36,7 @@ function(dfs_part target name)
     set_property(TARGET ${part} PROPERTY ${property} ${value})
   endforeach()
   target_compile_options(${part} PRIVATE ${PART_OPTIONS})
+  set_property(TARGET ${part} PROPERTY UNITY_BUILD_BATCH_SIZE ${DFS_COLD_FILES_JOINED})
   set_property(TARGET ${target} PROPERTY SOURCES ${rest} $<TARGET_OBJECTS:${part}>)
   set_property(TARGET ${target} APPEND PROPERTY DFS_PARTS ${part})
 endfunction()
