@@ -1,6 +1,7 @@
 // Several brokers relay the same publication; this lets the first copy pass.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <unordered_map>

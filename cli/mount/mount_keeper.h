@@ -2,6 +2,7 @@
 // kept memory, and starts a successor when the worker dies or hangs. See actors/mount/keeper.md.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>

@@ -1,6 +1,7 @@
 // The names that the chart gives to the parts of one release.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
