@@ -33,7 +33,7 @@ first=(
 tidy=(clang-tidy-22)
 browser=(chromium-headless-shell fonts-wqy-microhei)
 deeper=(
-  g++ clang-22 libclang-rt-22-dev lld-22 lintian patch debootstrap time python3-yaml
+  g++ clang-22 libclang-rt-22-dev lld-22 llvm-22 lintian patch debootstrap time python3-yaml
   wget xfsprogs btrfs-progs tshark prometheus fio zsh fish default-jdk-headless
   samba samba-vfs-modules smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
   awscli s3cmd rclone restic litmus cadaver davfs2 postgresql zbar-tools
