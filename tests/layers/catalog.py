@@ -23,7 +23,7 @@ FAILED_LOGS = "build/test-logs/failed"
 
 CODE = ("CMake*", "deploy/cmake/*", "actors/*", "broker/*", "cli/*", "messages/*", "tests/*",
         "!*.md", "!*.py", "!*.sh", "!tests/console/*", "!tests/mutants/*", "!tests/released/*")
-SIMULATED_CODE = (*CODE, "!cli/*", "!actors/gateway/*", "!*_test.cc")
+SIMULATED_CODE = (*CODE, "!cli/*", "!actors/gateway/*", "!broker/runtime/*", "!*_test.cc")
 # The folders of tests/sim/ that only some kinds of simulation run.
 USERS_OF_FOLDER = {"archive": ("archive", "codes"), "foresight": ("foresight",),
                    "everything": ("everything", "vault", "foresight"), "group": ("group",),

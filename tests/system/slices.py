@@ -58,6 +58,8 @@ def a_changed_source_makes_its_pieces_run_again(t):
     seeds, system = {"deep-seeds", "asan-seeds"}, {"deep-system", "old-kernel"}
     for path, steps in (("tests/actors/a_test.cc", units), ("tests/sim/a.cc", units | seeds),
                         ("cli/a.cc", units | system), ("deploy/a.sh", system),
+                        ("broker/runtime/a.cc", units | system),
+                        ("broker/a.cc", units | seeds | system),
                         ("actors/raft/a.h", units | seeds | system)):
         tree.write({path: ""})
         check_equal(steps_that_remain(tree), steps, f"the steps after {path}")
