@@ -86,6 +86,13 @@ def is_between(packet: bytes, address: str) -> bool:
     return packet[12:14] == b"\x08\x00" and number in (packet[26:30], packet[30:34])
 
 
+def crosses_line(packet: bytes, quality: Quality) -> bool:
+    """A real line ends at a router, so it carries no ARP. After three lost answers of ARP, Linux
+    would say that the other host is unreachable."""
+    is_arp = packet[12:14] == b"\x08\x06"
+    return not is_arp and (not quality.only_with or is_between(packet, quality.only_with))
+
+
 def carry(taps: tuple[int, int], quality: Quality) -> None:
     """Moves packets until the process is ended."""
     chance = random.Random(19)
@@ -101,7 +108,7 @@ def carry(taps: tuple[int, int], quality: Quality) -> None:
         wait = flying[0][0] - now if flying else None
         for tap in select.select(list(taps), [], [], wait)[0]:
             way, packet, now = ways[tap], os.read(tap, 65536), time.monotonic()
-            if quality.only_with and not is_between(packet, quality.only_with):
+            if not crosses_line(packet, quality):
                 with contextlib.suppress(OSError):
                     os.write(way.target, packet)
                 continue
