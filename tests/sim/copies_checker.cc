@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "messages/encoding/crc32c.h"
+#include "messages/repair.h"
 
 namespace dfs::sim {
 
@@ -108,6 +109,15 @@ void CopiesChecker::after_event(Process& process) {
   read_again(*node);
 }
 
+void CopiesChecker::sent(const Process& from, const Envelope& envelope) {
+  if (envelope.header.type != Type::CheckCopies) return;
+  const auto check = decode<CheckCopies>(envelope.body);
+  DFS_ASSERT(check.ok());
+  for (const CopyCheck& copy : check->copies) {
+    asked_to_delete_[{from.index(), copy.object, copy.index}] = world_.now();
+  }
+}
+
 // A start finds every whole copy again that was there when the node died.
 void CopiesChecker::read_again(Node& node) {
   const Blocks before = std::exchange(node.blocks, {});
@@ -207,6 +217,12 @@ size_t CopiesChecker::count(const BlockKey& key, const std::vector<NodeId>& node
       std::count_if(nodes.begin(), nodes.end(), [&](NodeId id) { return all.contains(node(id)); }));
 }
 
+// Its node deletes it when the members have read their copies. No node can see a later harm.
+bool CopiesChecker::may_go_soon(const Copy& copy) const {
+  const auto asked = asked_to_delete_.find({copy.node->index(), copy.key.object, copy.key.index});
+  return asked != asked_to_delete_.end() && asked->second + kProofAge >= world_.now();
+}
+
 size_t CopiesChecker::slots_with(const BlockKey& key, const Process* without) const {
   std::set<GroupId> slots;
   const GroupId first = key.group - records_.slot(key.group);
@@ -214,7 +230,9 @@ size_t CopiesChecker::slots_with(const BlockKey& key, const Process* without) co
     for (const Node& node : nodes_) {
       if (node.process == without || node.process == doomed_) continue;
       const auto found = node.blocks.find({key.object, key.index, group});
-      if (found == node.blocks.end() || found->second.row.bad) continue;
+      if (found == node.blocks.end() || found->second.row.bad || may_go_soon(found->second)) {
+        continue;
+      }
       if (!harmed_.contains(place_of(found->second))) slots.insert(group);
     }
   }

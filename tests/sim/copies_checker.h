@@ -39,6 +39,7 @@ class CopiesChecker {
   // For a cluster that has a past: it takes over what this head and the nodes have now.
   void begin_from(Process& head);
   void after_event(Process& process);
+  void sent(const Process& from, const Envelope& envelope);
   // Its tables are others now. What it held was lost, and nobody of ours is to blame.
   void disk_replaced(Process& process, std::optional<size_t> directory = std::nullopt);
 
@@ -95,6 +96,7 @@ class CopiesChecker {
   // With copies that are whole for all that the nodes know.
   Holders holders(const BlockKey& key) const;
   size_t count(const BlockKey& key, const std::vector<NodeId>& nodes) const;
+  bool may_go_soon(const Copy& copy) const;
   // Slots of the same band with an unharmed shard of this block, on other nodes than `without`.
   size_t slots_with(const BlockKey& key, const Process* without) const;
   BlockKey home_key(const BlockKey& key, const ObjectRow& object) const;
@@ -112,6 +114,8 @@ class CopiesChecker {
   std::vector<Node> nodes_;
   const Process* doomed_ = nullptr;
   std::set<Place> harmed_;
+  // When a node last asked whether it may delete a block. By node, object and index.
+  std::map<std::tuple<size_t, ObjectId, uint32_t>, Duration> asked_to_delete_;
   std::map<BlockKey, std::vector<Duration>> lost_;  // when a copy of it was found or made lost
   uint64_t copies_harmed_ = 0;
   uint64_t copies_deleted_ = 0;

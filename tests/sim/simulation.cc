@@ -73,6 +73,7 @@ class Simulation {
       }
     };
     world_.network().on_send = [this](Process& from, const Envelope& envelope) {
+      copies_.sent(from, envelope);
       if (!cluster_.is_monitor(from)) return;
       if (options_.harm_one_mount) stage_.leases.sent(envelope, world_.now(), nemesis_.harms());
       if (const Replica* const head = Cluster::replica(from)) {

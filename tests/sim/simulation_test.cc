@@ -102,6 +102,8 @@ TEST_SUITE("sim") {
     check_seed(346, draw_mount_options);   // a block with a damaged header still counted as good
     // A harm counted on a copy whose node the operator was removing.
     check_seed(101093631001505, draw_bucket_options);
+    // A harm counted on a surplus copy whose node had already asked to delete it.
+    check_seed(99603574000820, draw_bucket_options);
     // Each request for a header took a job on each disk, and three fills crowded the pool.
     check_seed(204696620001842, draw_bucket_options);
     check_seed(117878393000200);  // a full head refused a snapshot, and that counted as a fault
@@ -120,6 +122,7 @@ TEST_SUITE("sim") {
     check_restore(1390);  // the simulation looked for the cluster's id in an empty table
     // It wrote before a node that had been full had joined again.
     check_restore(199967166000298);
+    check_restore(126147444000927);  // the same with a node that had stopped
     check_restore(118229891000344);  // a removal took the only current archive away
     check_restore(118229891000787);  // the simulation waited for room on a removed node
   }

@@ -46,8 +46,14 @@ class LossOfHeads {
     world_.after_event = [this](Process* process) {
       if (process != nullptr) copies_.after_event(*process);
     };
+    world_.network().on_send = [this](Process& from, const Envelope& envelope) {
+      copies_.sent(from, envelope);
+    };
   }
-  ~LossOfHeads() { world_.after_event = nullptr; }
+  ~LossOfHeads() {
+    world_.after_event = nullptr;
+    world_.network().on_send = nullptr;
+  }
 
   Report run() {
     if (work() && lose_heads() && restore() && write_anew()) bring_back_former_heads();
@@ -205,8 +211,9 @@ class LossOfHeads {
     });
   }
 
-  // The heads go by the last heartbeat, and a broker repeats one from when the disk was full. The
-  // node corrects that when it has joined again.
+  // The heads go by the last heartbeat. A broker repeats one from when the disk was full, or from
+  // when the node stopped. The node corrects that when it has joined again. A real broker forgets
+  // a heartbeat after 2 s, and ours keeps it.
   bool await_room() {
     for (const Duration end = world_.now() + seconds(5); world_.now() < end;) {
       const Result<ClusterStatus> status = await(client().status());
@@ -217,7 +224,7 @@ class LossOfHeads {
   }
 
   bool write_anew() {
-    if (options_.fill_disks && !await_room()) return false;
+    if ((options_.fill_disks || options_.stop_orderly) && !await_room()) return false;
     const Content content{random_.next(), 100'000};
     const Result<TransferReport> put = await(client().put(make_source(content, false), kNew, {}));
     const Result<ClusterMap> map = await(client().map());
