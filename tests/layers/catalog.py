@@ -24,6 +24,7 @@ FAILED_LOGS = "build/test-logs/failed"
 CODE = ("CMake*", "deploy/cmake/*", "actors/*", "broker/*", "cli/*", "messages/*", "tests/*",
         "!*.md", "!*.py", "!*.sh", "!tests/console/*", "!tests/mutants/*", "!tests/released/*")
 SIMULATED_CODE = (*CODE, "!cli/*", "!actors/gateway/*", "!broker/runtime/*", "!*_test.cc")
+SIMULATED_PRODUCT = (*SIMULATED_CODE, "!tests/*")
 # The folders of tests/sim/ that only some kinds of simulation run.
 USERS_OF_FOLDER = {"archive": ("archive", "codes"), "foresight": ("foresight",),
                    "everything": ("everything", "vault", "foresight"), "group": ("group",),
@@ -101,7 +102,7 @@ def new_seeds(kind: str, backlog: Backlog) -> Iterator[Piece]:
     the others take."""
     left = SEED_HOURS * 3600 / len(KINDS)
     known: list[float] = []
-    code = int(backlog.digest_of(code_of(kind))[:7], 16)
+    code = int(backlog.digest_of(SIMULATED_PRODUCT)[:7], 16)
     for first in itertools.count((code + 1) * 10**6, SEEDS_IN_A_PIECE):
         piece = seeds("new-seeds", "release", kind, first, first + SEEDS_IN_A_PIECE - 1)
         yield piece

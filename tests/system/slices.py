@@ -163,6 +163,8 @@ def the_seeds_of_a_release_fill_their_hours_and_are_new_after_a_change_of_the_co
     tree.write({"README.md": ""})
     tree.commit("2020-01-01T11:00:00Z")
     check_equal(tree.last_lines(*seeds, "--list"), [], "the pieces after a commit of a page")
+    tree.write({"tests/sim/a.cc": ""})
+    check_equal(tree.last_lines(*seeds, "--list"), [first], "the pieces for another simulator")
     tree.write({"actors/vault/a.cc": ""})
     [other] = tree.last_lines(*seeds, "--list")
     check(other != first, f"both versions of the code have {first}")
