@@ -115,6 +115,8 @@ TEST_SUITE("sim") {
     check_seed(110829532002623, draw_bucket_options);
     // A moved shard with a damaged header stayed for ever.
     check_seed(875, [](uint64_t seed) { return with_code(draw_options(seed)); });
+    // A read of many slices sent so many messages that each worker died before its answer.
+    check_seed(61505975000247, [](uint64_t seed) { return with_code(draw_mount_options(seed)); });
   }
 
   TEST_CASE("seeds that found a fault of a restore find none any more") {

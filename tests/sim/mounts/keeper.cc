@@ -9,6 +9,8 @@ namespace dfs::sim {
 namespace {
 
 constexpr double kAimedMortality = 0.4;
+// A call that sends hundreds of messages would lose each worker. So a later one is spared.
+constexpr uint32_t kRepeatsMax = 100;
 
 Task<void> notify_later(Bus& bus, Signal& signal) {
   DFS_AWAIT(sleep(bus, Duration::zero()));
@@ -54,7 +56,7 @@ Task<Result<void>> SimKeeper::start() {
 // The dead worker runs on until this event has ended. Neither its notes nor its messages get out.
 bool SimKeeper::survives_moment() {
   if (is_dead_) return false;
-  if (!is_mortal_ || mortality_ == 0) return true;
+  if (!is_mortal_ || mortality_ == 0 || repeats_ >= kRepeatsMax) return true;
   if (!random_.chance(is_aimed_at_ ? kAimedMortality : mortality_)) return true;
   process_.world().trace("worker dies", process_.name(), restarts_);
   ++stage_.findings.tally[is_ready_ ? "a worker dies" : "a successor dies in its takeover"];

@@ -48,12 +48,13 @@ class SimKeeper {
       TaskScope& scope;
       ~Running() { scope.clear(); }
     } running{call_};
-    for (bool repeats = false; !answer; repeats = true) {
+    for (repeats_ = 0; !answer; ++repeats_) {
       while (!serves()) DFS_AWAIT(changed_.wait());
-      if (repeats) ++stage_.findings.tally["a successor repeats a call"];
+      if (repeats_ > 0) ++stage_.findings.tally["a successor repeats a call"];
       call_.spawn(serve(flow(*worker_, who), who.call, answer));
       while (!answer && call_.size() > 0) DFS_AWAIT(changed_.wait());
     }
+    repeats_ = 0;
     co_return std::move(*answer);
   }
   // The kernel's release of a file or a directory. Nobody waits for it.
@@ -91,6 +92,7 @@ class SimKeeper {
   MemoryView* view_ = nullptr;
   uint64_t last_call_ = 0;
   uint32_t restarts_ = 0;
+  uint32_t repeats_ = 0;  // of the present call
   bool is_mortal_ = false;
   bool is_aimed_at_ = false;
   bool is_dead_ = false;
