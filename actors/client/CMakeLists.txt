@@ -62,6 +62,7 @@ dfs_library(dfs_client
   assembly_pieces.cc
   recovery/pool_names.cc
   rebuild.cc
+  recovery/lost_content.cc
   recovery/restore_heads.cc
   snapshot_lists.cc
   survey.cc

@@ -268,7 +268,8 @@ class Fsck {
   void tell_block(const Checked& checked, const BlockSurvey& block) {
     const auto finding = [&](FsckFault fault, std::vector<NodeId> nodes, std::string text) {
       report({fault, checked.path, block.object, block.index, block.group, std::move(nodes),
-              of_block(block) + " " + std::move(text), checked.former.version, checked.kept});
+              of_block(block) + " " + std::move(text), checked.former.version, checked.kept,
+              block.nodes_with(CopyState::silent)});
     };
     const std::vector<NodeId> bad = block.nodes_with(CopyState::bad);
     const std::vector<NodeId> wrong = block.nodes_with(CopyState::wrong);

@@ -36,6 +36,7 @@ struct FsckFinding {
   std::string text;                       // a sentence
   std::string version = {};               // of a former version in a bucket
   std::optional<FormerFile> former = {};  // only history or a snapshot has this content
+  std::vector<NodeId> silent = {};        // holders of the block that are down or gave no answer
 };
 
 struct BlockTally {

@@ -149,10 +149,11 @@ set_tests_properties(sim PROPERTIES LABELS sim)
 dfs_test_suite(sim
   simulation_test.cc
   world_test.cc
+  archive/lost_content_test.cc
   archive/removal_test.cc
   growth/simulation_test.cc
   mounts/idle_test.cc
-  LIBS dfs_simulation)
+  LIBS dfs_simulation dfs_servers_simulation)
 dfs_test_suite(sim_trees
   trees_test.cc
   LIBS dfs_simulation)

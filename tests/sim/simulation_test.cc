@@ -5,6 +5,7 @@
 
 #include "tests/histories.h"
 #include "tests/sim/archive/simulation.h"
+#include "tests/sim/servers/simulation.h"
 
 using namespace dfs;
 using namespace dfs::sim;
@@ -127,5 +128,12 @@ TEST_SUITE("sim") {
     check_restore(126147444000927);  // the same with a node that had stopped
     check_restore(118229891000344);  // a removal took the only current archive away
     check_restore(118229891000787);  // the simulation waited for room on a removed node
+  }
+
+  TEST_CASE("seeds that found a fault of whole servers find none any more") {
+    // Connections broke during the check after a restore, and sound files counted as missing.
+    const Findings findings = servers::simulate(servers::draw_scenario(61505975000829)).findings;
+    for (const std::string& fault : findings.faults) FAIL_CHECK(fault);
+    CHECK(findings.files_checked > 0);
   }
 }

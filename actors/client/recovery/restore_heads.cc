@@ -9,6 +9,7 @@
 #include "actors/client/inventory.h"
 #include "actors/client/operations/client_state.h"
 #include "actors/client/recovery/importer.h"
+#include "actors/client/recovery/lost_content.h"
 #include "actors/client/recovery/pool_names.h"
 
 namespace dfs {
@@ -188,18 +189,16 @@ class HeadsRestore {
     tell("checking the files");
     std::vector<std::string> paths;
     NoteMissing request;
-    FsckOptions check;
-    check.files_only = true;
-    check.found = [&](const FsckFinding& finding) {
-      const bool is_found = finding.path.starts_with(std::string(kLostAndFound) + "/");
-      if (finding.fault != FsckFault::no_copy || is_found) return;
+    const auto note = [&](const FsckFinding& finding) {
+      if (finding.path.starts_with(std::string(kLostAndFound) + "/")) return;
       if (finding.former || !finding.version.empty()) return note_former(finding, request);
       if (!missing_.insert(finding.path).second) return;
       ++summary_.missing;
       if (paths.size() < kListEntriesMax) paths.push_back(finding.path);
       if (options_.missing) options_.missing(finding.path);
     };
-    DFS_AWAIT_VALUE(const FsckSummary checked, client_.fsck(check));
+    DFS_AWAIT_VALUE(const FsckSummary checked,
+                    find_lost_content(client_, DownNodes::hold_nothing, note));
     summary_.files = checked.files;
     request.files.resize(std::min(request.files.size(), kListEntriesMax - paths.size()));
     for (const std::string& path : paths) {

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "actors/client/ask.h"
-#include "actors/client/fsck.h"
+#include "actors/client/recovery/lost_content.h"
 #include "cli/commands/cluster/vault_group.h"
 #include "cli/local/kit_file.h"
 #include "cli/views/timeline_view.h"
@@ -39,16 +39,12 @@ void print_lost_file(Context& context, const FsckFinding& finding) {
 
 int name_lost_files(Context& context) {
   std::set<std::string> told;
-  FsckOptions options;
-  options.files_only = true;
-  options.found = [&](const FsckFinding& finding) {
+  const auto tell = [&](const FsckFinding& finding) {
     const std::string row = finding.former ? finding.former->row.bytes : finding.version;
-    if (finding.fault != FsckFault::no_copy || !told.insert(finding.path + '\0' + row).second)
-      return;
-    print_lost_file(context, finding);
+    if (told.insert(finding.path + '\0' + row).second) print_lost_file(context, finding);
   };
-  const auto checked =
-      context.session().run<FsckSummary>([&](Client& client) { return client.fsck(options); });
+  const auto checked = context.session().run<FsckSummary>(
+      [&](Client& client) { return find_lost_content(client, DownNodes::may_hold_blocks, tell); });
   if (!checked) return context.fail("", checked.error());
   if (told.empty()) return context.status();
   return context.fail(
