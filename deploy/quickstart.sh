@@ -52,8 +52,8 @@ step "Packages"
 "$here/packages.sh"
 PATH=$("$here/toolchain.sh"):$PATH
 
-# The first build takes about 32 minutes of a processor at 2 GHz, and its longest unit about one.
-step "Build (the first time, about $((32 / $(nproc) + 1)) min on this machine)"
+# The first build takes about 21 minutes of one core of an AMD EPYC, and its longest unit about one.
+step "Build (the first time, about $((21 / $(nproc) + 1)) min on this machine)"
 cd "$root"
 cmake --preset release >/dev/null
 cmake --build --preset release --target dfsd dfsctl mount.zdfs
