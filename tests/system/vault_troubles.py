@@ -168,6 +168,42 @@ def a_check_mends_a_vault_and_a_restore_names_what_it_lacks(t):
 
 @test
 @mostly_waits
+def a_restore_calls_no_file_lost_that_a_dead_node_holds(t):
+    vault, site = Vault(t, second_zdfs(t)), Site(t).found()
+    site.put_bytes(make_bytes(2 * MIB), "/damaged")
+    vault.add(site)
+    await_vault(site)
+    site.burn()
+    vault.damage(vault.keys("objects/")[0])
+    site = Site(t).restore(site.password, *vault.restoring)
+
+    def check_lost_files(wanted):
+        run = site.ctl("--json", "vault", "status", "--wait", wanted=wanted, seconds=600)
+        check_equal([each["lost"] for each in run.json if "lost" in each], ["/damaged"],
+                    "the lost files")
+        return run.out + run.err
+
+    def has_two_nodes():
+        return sum(node["view"]["state"] == 1 and node["groups"] > 0
+                   for node in site.status()["nodes"]) == 2
+    check_lost_files(6)
+    site._start_server("--join", site.ctl("cluster", "invite").out.strip())
+    wait_until(has_two_nodes, "a second node", 240)
+    site.ctl("pool", "create", "single", "--replicas", "1")
+    site.ctl("mkdir", "/single")
+    site.ctl("setattr", "--pool", "single", "/single")
+    for seed in range(24):  # so many, that each node gets some
+        site.put_bytes(make_bytes(2 * MIB, seed), f"/single/{seed}")
+    check_lost_files(6)
+    site.servers[1].end()
+    check_says(check_lost_files(4), "does not answer, so some files cannot be checked")
+    site.restart(1)
+    wait_until(has_two_nodes, "the return of the node", 240)
+    check_lost_files(6)
+
+
+@test
+@mostly_waits
 def a_rehearsal_only_reads_a_vault_and_a_restore_takes_it_over_and_prunes(t):
     vault, site = Vault(t, second_zdfs(t)), Site(t).found()
     for seed, path in enumerate(("/read", "/unread")):
