@@ -9,7 +9,7 @@ from typing import Iterable, Iterator
 import submission
 from backlog import Backlog
 from piece import ALONE, BACKGROUND, FUZZERS, LARGE, SYSTEM, UNITS, WAITING, Lane, Piece
-from system_tests import Batch, batches, is_large, sources_of
+from system_tests import SUPPRESSIONS, Batch, batches, is_large, sources_of
 
 KINDS = ("everything vault codes archive mounts buckets cluster foresight locks group "
          "servers").split()
@@ -22,7 +22,8 @@ FUZZ_MINUTES = 10
 FAILED_LOGS = "build/test-logs/failed"
 
 CODE = ("CMake*", "deploy/cmake/*", "actors/*", "broker/*", "cli/*", "messages/*", "tests/*",
-        "!*.md", "!*.py", "!*.sh", "!tests/console/*", "!tests/mutants/*", "!tests/released/*")
+        "!*.md", "!*.py", "!*.sh", "!tests/console/*", "!tests/mutants/*", "!tests/released/*",
+        f"!{SUPPRESSIONS}")
 SIMULATED_CODE = (*CODE, "!cli/*", "!actors/gateway/*", "!broker/runtime/*", "!*_test.cc")
 SIMULATED_PRODUCT = (*SIMULATED_CODE, "!tests/*")
 # The folders of tests/sim/ that only some kinds of simulation run.
@@ -76,12 +77,17 @@ TIDY = Piece("clang-tidy", "", ("tests/lint.sh", "--code"), BACKGROUND,
              (*RELEASE, build("rest", "release", "all")), LINT.possible)
 
 
+def read_by_sanitizer(preset: str) -> tuple[str, ...]:
+    return (SUPPRESSIONS,) if preset == "tsan" else ()
+
+
 def units(step: str, preset: str, slices: int, *flags: str, lane: Lane = UNITS,
           program: str = "dfs_tests", env: tuple[str, ...] = ()) -> Iterator[Piece]:
     for number in range(1, slices + 1):
         yield Piece(step, str(number),
                     ("env", *env, "tests/layers/units.sh", str(number), str(slices),
-                     f"build/{preset}/bin/{program}", *flags), lane, CODE, BUILDS[preset])
+                     f"build/{preset}/bin/{program}", *flags), lane,
+                    (*CODE, *read_by_sanitizer(preset)), BUILDS[preset])
 
 
 def code_of(kind: str) -> tuple[str, ...]:
@@ -133,7 +139,7 @@ def system(step: str, chosen: Iterable[Batch], *flags: str, preset: str = "relea
             needs, env = needs + BUILDS["asan"], ("env", "DFS_SANITIZED=build/asan/bin/dfsd")
         yield Piece(step, f"{batch.file}/{batch.tests[0]}",
                     (*env, *system_command(preset, batch.file, *flags, "--exact", *batch.tests)),
-                    lanes[batch.lane], sources_of(batch.file), needs)
+                    lanes[batch.lane], (*sources_of(batch.file), *read_by_sanitizer(preset)), needs)
 
 
 def of_layers(*layers: str) -> list[Batch]:

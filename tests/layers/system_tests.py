@@ -7,10 +7,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 FOLDER = "tests/system"
+SUPPRESSIONS = "tests/tsan.supp"  # only ThreadSanitizer reads them
 # All files count but the pages, the other system tests, and tests of other kinds.
 COMMON = ("*", "!*.md", f"!{FOLDER}/*.py", "!tests/actors/*", "!tests/broker/*", "!tests/cli/*",
           "!tests/fuzz/*", "!tests/mutants/*", "!tests/sim/*", "!tests/layers/*", "!*_test.cc",
-          "!.ci/*", "!tests/clang_tidy.py")
+          "!.ci/*", "!tests/clang_tidy.py", f"!{SUPPRESSIONS}")
 # A test whose text matches an expression reads these files too.
 READ_TOO = {r"""^(?!@.*shows\().*\.md["']""": ("*.md",),
             r"tests/layers": ("tests/layers/*", ".ci/*"),
