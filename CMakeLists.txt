@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(zdfs VERSION 0.4.0 LANGUAGES CXX)
+project(zdfs VERSION 0.5.0 LANGUAGES CXX)
 
 include(deploy/cmake/compiler.cmake)
 set(CMAKE_CXX_STANDARD 23)

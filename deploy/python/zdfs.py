@@ -33,7 +33,7 @@ import msgpack
 import zmq
 from crc32c import crc32c
 
-__version__ = "0.4.0"
+__version__ = "0.5.0"
 PART_BYTES = 1 << 20  # in which blocks travel
 TAG_BYTES = 16  # at the end of each part in an encrypted pool
 SEALED_BYTES = PART_BYTES - TAG_BYTES  # the content of such a part
