@@ -6,6 +6,7 @@ dfs_library(dfs_mount
   commit_queue.cc
   common.cc
   directories.cc
+  evicted_names.cc
   file_handle.cc
   file_locks.cc
   file_system.cc

@@ -40,7 +40,9 @@ KernelNames::Name* KernelNames::name_of(const CachedName& wanted) {
 void KernelNames::unlist(Ino ino, const Inode& inode) {
   for (const Name& name : inode.names) {
     const auto listed = present_.find(key_of(name.directory, name.text));
-    if (listed != present_.end() && listed->second == ino) present_.erase(listed);
+    if (listed == present_.end() || listed->second != ino) continue;
+    present_.erase(listed);
+    if (inode.is_directory) evicted_.add(ino, {name.directory, name.text});
   }
 }
 
@@ -109,10 +111,12 @@ Duration KernelNames::add(Ino directory, const std::string& text, const InodeInf
                           Duration lasts) {
   if (!may_cache(directory, text, info)) lasts = {};
   drop(directory, text);
+  evicted_.forget(info.ino);
   if (!has_room(info.ino)) return {};
   Inode& inode = inodes_[info.ino];
   ++inode.answers;
   inode.is_file = info.type == FileType::file;
+  inode.is_directory = info.type == FileType::directory;
   // The kernel has one name for a directory.
   for (const Name& other : inode.names) {
     if (info.type == FileType::directory && other.present) drop(other.directory, other.text);
@@ -148,6 +152,7 @@ void KernelNames::forget(Ino ino, uint64_t answers) {
 }
 
 bool KernelNames::drop(Ino directory, const std::string& text) {
+  evicted_.forget(directory, text);
   const auto listed = present_.find(key_of(directory, text));
   Name* const name =
       listed == present_.end() ? nullptr : name_of({directory, text, listed->second});
@@ -160,6 +165,7 @@ bool KernelNames::drop(Ino directory, const std::string& text) {
 }
 
 std::pair<Ino, KernelNames::Name> KernelNames::take(const At& at) {
+  evicted_.forget(at.in, last_name(at));
   const Ino ino = find(at);
   Name* const name = name_of({at.in, std::string(last_name(at)), ino});
   if (name == nullptr) return {};
@@ -194,6 +200,11 @@ void KernelNames::move(const At& from, const At& to, bool exchange) {
 Ino KernelNames::find(const At& at) const {
   const auto listed = present_.find(key_of(at.in, last_name(at)));
   return listed == present_.end() ? 0 : listed->second;
+}
+
+Ino KernelNames::find_last(const At& at) const {
+  const Ino ino = find(at);
+  return ino != 0 ? ino : evicted_.find(at.in, last_name(at));
 }
 
 Ino KernelNames::parent_of(Ino ino) const {

@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "actors/mount/evicted_names.h"
 #include "actors/mount/heads/tree_cache.h"
 #include "actors/mount/kept/notes.h"
 #include "actors/mount/kernel.h"
@@ -52,6 +53,8 @@ class KernelNames {
 
   Ino find(const At& at) const;  // 0: not known
   Ino parent_of(Ino ino) const;  // likewise
+  // Like find(), but it also knows directories that the kernel has evicted.
+  Ino find_last(const At& at) const;
   std::optional<NameIn> name_of_inode(Ino ino) const;
   Trail trail_of(Ino directory, std::string name) const;  // as far as the names are known
   bool has(Ino ino) const { return inodes_.contains(ino); }
@@ -86,6 +89,7 @@ class KernelNames {
     uint64_t answers = 0;
     std::vector<Name> names;
     bool is_file = false;
+    bool is_directory = false;
     Note removed;
   };
   using Key = std::pair<Ino, size_t>;  // the directory, and the hash of the name
@@ -107,6 +111,7 @@ class KernelNames {
   Notebook* const notebook_;
   std::unordered_map<Ino, Inode> inodes_;
   std::unordered_map<Key, Ino, KeyHash> present_;
+  EvictedNames evicted_;
   std::map<Key, Instant> contended_;  // until then
   Instant next_sweep_;
 };

@@ -66,6 +66,32 @@ def mounted_programs_can_end_while_the_cluster_is_away(t):
 
 @test
 @mostly_waits
+def a_directory_has_its_last_answer_after_the_kernel_has_evicted_it(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    mount = Mount(cluster, "patience=1h", "leases=off")
+    mount.run("mkdir -p kept/below renamed removed moved replaced")
+    wanted = mount.run("stat -c %i kept/below renamed moved").out
+    mount.evict_names()
+    cluster.ctl("mv", "/moved", "/moved-there")
+    cluster.ctl("rm", "-r", "/replaced")
+    cluster.put_bytes(b"", "/replaced")
+    mount.run("mv renamed renamed-here; rmdir removed; test -d moved-there; test -f replaced")
+    mount.evict_names()
+    cluster.freeze("head-1")
+    former = [mount.begin(f"exec test -d {name}")
+              for name in ("renamed", "removed", "moved", "replaced")]
+    wait_until(lambda: not mount.listed()["status"]["connected"], "the outage", 60)
+    for _ in range(2):  # the kernel also evicts what it has from a last answer
+        got = mount.run("stat -c %i kept/below renamed-here moved-there", seconds=60).out
+        check_equal(got, wanted, "the last answers")
+        mount.evict_names()
+    cluster.thaw("head-1")
+    for run in former:
+        run.finish(1)
+
+
+@test
+@mostly_waits
 def mounted_programs_are_released_when_the_mount_freezes(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount, data = Mount(cluster, "patience=5s"), make_bytes(5 * MIB)

@@ -13,7 +13,7 @@ from support import (Failed, Run, Skipped, check_equal, is_alive, read_bytes, st
 
 MNT_FORCE = 1
 CLONE_NEWNS = 0x20000
-MS_REC, MS_SLAVE = 0x4000, 0x80000
+MS_REMOUNT, MS_REC, MS_SLAVE = 0x20, 0x4000, 0x80000
 
 
 def hide_mounts_from_other_tests():
@@ -105,6 +105,13 @@ class Mount:
 
     def run(self, script, wanted=0, seconds=120.0):
         return self.begin(script).finish(wanted, seconds)
+
+    def evict_names(self):
+        """The kernel evicts all unused names, as when it lacks memory. A remount does that for
+        this mount alone. It also clears flags such as `ro` and `nosuid`."""
+        libc = ctypes.CDLL(None, use_errno=True)
+        if libc.mount(None, self.directory.encode(), None, ctypes.c_ulong(MS_REMOUNT), None) != 0:
+            raise Failed(f"the remount: {os.strerror(ctypes.get_errno())}")
 
     @contextlib.contextmanager
     def frozen(self):

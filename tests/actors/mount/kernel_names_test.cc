@@ -71,6 +71,70 @@ TEST_CASE("kernel names: an inode goes when the kernel has forgotten all answers
   CHECK_FALSE(tree.names.drop(2, "f"));
 }
 
+TEST_CASE("kernel names: only the last answer knows a directory that the kernel has evicted") {
+  CachedTree tree;
+  tree.names.add(2, "l", {4, FileType::link}, kSecond);
+  for (const Ino ino : {4, 3, 2}) tree.names.forget(ino, 1);
+  CHECK(tree.names.find_last({kRootIno, "/d"}) == 2);
+  CHECK(tree.names.find({kRootIno, "/d"}) == 0);
+  CHECK(tree.way(2) == "");
+  CHECK(tree.names.find_last({2, "/f"}) == 0);
+  CHECK(tree.names.find_last({2, "/l"}) == 0);
+}
+
+TEST_CASE("kernel names: news about an evicted directory ends its last answer") {
+  CachedTree tree;
+  tree.names.forget(3, 1);
+  tree.names.forget(2, 1);
+  SUBCASE("a look-up finds nothing") {
+    CHECK_FALSE(tree.names.drop(kRootIno, "d"));
+  }
+  SUBCASE("the name leads to a file") {
+    tree.names.add(kRootIno, "d", {4}, kSecond);
+    CHECK(tree.names.find_last({kRootIno, "/d"}) == 4);
+    tree.names.forget(4, 1);
+  }
+  SUBCASE("the directory has another name") {
+    tree.names.add(kRootIno, "e", {2, FileType::directory}, kSecond);
+  }
+  SUBCASE("this mount removes it") {
+    tree.names.remove({kRootIno, "/d"});
+  }
+  SUBCASE("this mount renames it") {
+    tree.names.move({kRootIno, "/d"}, {kRootIno, "/e"}, false);
+  }
+  CHECK(tree.names.find_last({kRootIno, "/d"}) == 0);
+}
+
+TEST_CASE("kernel names: a directory that lost its name before the eviction has no last answer") {
+  CachedTree tree;
+  SUBCASE("by a failed look-up") {
+    tree.names.drop(kRootIno, "d");
+  }
+  SUBCASE("by a removal") {
+    tree.names.remove({kRootIno, "/d"});
+  }
+  SUBCASE("by a rename of another machine") {
+    tree.names.add(kRootIno, "e", {2, FileType::directory}, kSecond);
+  }
+  tree.names.forget(2, 2);
+  CHECK(tree.names.find_last({kRootIno, "/d"}) == 0);
+}
+
+TEST_CASE("kernel names: at the limit, the directory that was evicted first goes") {
+  CachedTree tree;
+  constexpr Ino kFirst = 10;
+  const auto evict = [&](Ino ino) {
+    tree.names.add(2, std::to_string(ino), {ino, FileType::directory}, kSecond);
+    tree.names.forget(ino, 1);
+  };
+  for (Ino ino = kFirst; ino < kFirst + EvictedNames::kNamesMax; ++ino) evict(ino);
+  CHECK(tree.names.find_last({2, "/10"}) == 10);
+  evict(kFirst + EvictedNames::kNamesMax);
+  CHECK(tree.names.find_last({2, "/10"}) == 0);
+  CHECK(tree.names.find_last({2, "/11"}) == 11);
+}
+
 TEST_CASE("kernel names: the kernel caches no name that the table cannot check") {
   CachedTree tree;
   CHECK(tree.names.add(2, "l", {4, FileType::link}, kSecond) == Duration::zero());
@@ -85,6 +149,8 @@ TEST_CASE("kernel names: the kernel caches no name that the table cannot check")
   CHECK(next - 3 == KernelNames::kInodesMax);
   tree.bus.advance(kSecond);
   CHECK(tree.names.add(kRootIno, "after the sweep", {next}, kSecond) == kSecond);
+  CHECK(tree.names.find({kRootIno, "/d"}) == 0);
+  CHECK(tree.names.find_last({kRootIno, "/d"}) == 2);
 }
 
 }  // namespace
