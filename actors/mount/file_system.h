@@ -161,7 +161,11 @@ class FileSystem {
     request.as.cached = checks_.way_of(pid, subjects);
     claims_.add_to(request);
     while (true) {
+      // A signal or the patience may end the call here, and the heads may still apply it.
+      for (const At& at : subjects.names) kernel_names_.set_in_doubt(at, true);
       Result<typename R::Reply> reply = DFS_AWAIT(ask_for(who.call, about, request));
+      for (const At& at : subjects.names)
+        kernel_names_.set_in_doubt(at, is_retryable(reply.code()));
       if (!reply && claims_.deserves_retry(pid, request.as, reply.error())) continue;
       if (reply || !names_are_outdated(reply.error())) {
         checks_.call_ended(pid);

@@ -42,7 +42,7 @@ void KernelNames::unlist(Ino ino, const Inode& inode) {
     const auto listed = present_.find(key_of(name.directory, name.text));
     if (listed == present_.end() || listed->second != ino) continue;
     present_.erase(listed);
-    if (inode.is_directory) evicted_.add(ino, {name.directory, name.text});
+    if (inode.is_directory && !name.in_doubt) evicted_.add(ino, {name.directory, name.text});
   }
 }
 
@@ -127,6 +127,7 @@ Duration KernelNames::add(Ino directory, const std::string& text, const InodeInf
     name = &inode.names.emplace_back(Name{directory, text});
   }
   name->present = true;
+  name->in_doubt = false;
   present_[key_of(directory, text)] = info.ino;
   if (lasts != Duration::zero()) {
     name->given = bus_.now();
@@ -197,14 +198,22 @@ void KernelNames::move(const At& from, const At& to, bool exchange) {
   if (exchange) place(other, std::move(other_name), from);
 }
 
+void KernelNames::set_in_doubt(const At& at, bool in_doubt) {
+  if (Name* const name = name_of({at.in, std::string(last_name(at)), find(at)})) {
+    name->in_doubt = in_doubt;
+  }
+}
+
 Ino KernelNames::find(const At& at) const {
   const auto listed = present_.find(key_of(at.in, last_name(at)));
   return listed == present_.end() ? 0 : listed->second;
 }
 
-Ino KernelNames::find_last(const At& at) const {
+Ino KernelNames::find_last(const At& at) {
   const Ino ino = find(at);
-  return ino != 0 ? ino : evicted_.find(at.in, last_name(at));
+  const Name* const name = name_of({at.in, std::string(last_name(at)), ino});
+  if (name == nullptr) return evicted_.find(at.in, last_name(at));
+  return name->in_doubt ? 0 : ino;
 }
 
 Ino KernelNames::parent_of(Ino ino) const {

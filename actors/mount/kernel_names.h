@@ -50,11 +50,14 @@ class KernelNames {
   // This mount has changed names, and the kernel does the same in its cache.
   void remove(const At& at);
   void move(const At& from, const At& to, bool exchange);
+  // The heads may have applied a change of the name, and have not said so. add() ends the doubt.
+  void set_in_doubt(const At& at, bool in_doubt);
 
   Ino find(const At& at) const;  // 0: not known
   Ino parent_of(Ino ino) const;  // likewise
-  // Like find(), but it also knows directories that the kernel has evicted.
-  Ino find_last(const At& at) const;
+  // For the last answer. It also knows directories that the kernel has evicted, but no name in
+  // doubt.
+  Ino find_last(const At& at);
   std::optional<NameIn> name_of_inode(Ino ino) const;
   Trail trail_of(Ino directory, std::string name) const;  // as far as the names are known
   bool has(Ino ino) const { return inodes_.contains(ino); }
@@ -84,6 +87,7 @@ class KernelNames {
     Instant expires = Instant::min();
     std::vector<uint32_t> spared = {};  // threads
     Note note = {};                     // while it is present
+    bool in_doubt = false;
   };
   struct Inode {
     uint64_t answers = 0;

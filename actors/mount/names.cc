@@ -79,7 +79,8 @@ Task<Result<InodeView>> FileSystem::look_up(Who who, Ino directory, std::string 
 // The kernel may cache the name for a moment. So the heads check it with the call that follows.
 std::optional<InodeView> FileSystem::last_look_up(Ino directory, const std::string& name) {
   std::optional<InodeView> view = last_attributes(kernel_names_.find_last({directory, "/" + name}));
-  if (!view || !kernel_names_.may_cache(directory, name, view->info)) return std::nullopt;
+  if (!view || view->info.links == 0) return std::nullopt;
+  if (!kernel_names_.may_cache(directory, name, view->info)) return std::nullopt;
   view->lasts = kLastAnswerLasts;
   view->name_lasts = kernel_names_.add(directory, name, view->info, view->lasts);
   return view;

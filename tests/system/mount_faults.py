@@ -92,6 +92,35 @@ def a_directory_has_its_last_answer_after_the_kernel_has_evicted_it(t):
 
 @test
 @mostly_waits
+def a_directory_that_may_be_gone_has_no_last_answer(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    mount = Mount(cluster, "patience=1h", "leases=off")
+    mount.run("mkdir -p a/d b/d b/e full/d held; ! rmdir full")
+    held = os.open(mount / "held", os.O_RDONLY)
+    t.at_end(lambda: os.close(held))
+    cluster.ctl("rm", "-r", "/held")
+    wait_until(lambda: os.fstat(held).st_nlink == 0, "the news of the removal")
+    cluster.freeze("head-1")
+
+    def waiting():
+        return sorted(each["call"] for each in mount.listed()["status"]["waits"])
+    changes = [mount.begin("exec rmdir a/d"), mount.begin("exec mv -T b/d b/e")]
+    wait_until(lambda: waiting() == ["rename", "rmdir"], "the changes at the heads", 60)
+    for run in changes:
+        run.process.kill()
+        run.wait(60)
+    doubted = [mount.begin(f"exec test -d {name}") for name in ("a/d", "b/d", "b/e", "held")]
+    wait_until(lambda: not mount.listed()["status"]["connected"], "the outage", 60)
+    mount.run("test -d full", seconds=60)  # the heads have refused its removal
+    wait_until(lambda: waiting() == ["lookup"] * len(doubted), "the look-ups", 60)
+    mount.evict_names()
+    mount.run("test -d full/d", seconds=60)
+    check(all(run.running() for run in doubted), "a name in doubt has got an answer")
+    cluster.thaw("head-1")
+
+
+@test
+@mostly_waits
 def mounted_programs_are_released_when_the_mount_freezes(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount, data = Mount(cluster, "patience=5s"), make_bytes(5 * MIB)

@@ -121,6 +121,27 @@ TEST_CASE("kernel names: a directory that lost its name before the eviction has 
   CHECK(tree.names.find_last({kRootIno, "/d"}) == 0);
 }
 
+TEST_CASE("kernel names: a name in doubt has no last answer") {
+  CachedTree tree;
+  const At name{kRootIno, "/d"};
+  tree.names.set_in_doubt(name, true);
+  CHECK(tree.names.find_last(name) == 0);
+  CHECK(tree.names.find(name) == 2);
+  Ino wanted = 2;
+  SUBCASE("the heads refuse the change") {
+    tree.names.set_in_doubt(name, false);
+  }
+  SUBCASE("a look-up finds the name") {
+    tree.names.add(kRootIno, "d", {2, FileType::directory}, kSecond);
+  }
+  SUBCASE("the heads say nothing") {
+    wanted = 0;
+  }
+  CHECK(tree.names.find_last(name) == wanted);
+  tree.names.forget(2, 2);
+  CHECK(tree.names.find_last(name) == wanted);
+}
+
 TEST_CASE("kernel names: at the limit, the directory that was evicted first goes") {
   CachedTree tree;
   constexpr Ino kFirst = 10;
