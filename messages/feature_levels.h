@@ -29,10 +29,14 @@ inline constexpr uint32_t kCodesLevel = 10;
 // tags and grants that end with their content, wrapped keys of packs, and stored settings.
 inline constexpr uint32_t kServersLevel = 11;
 
-// These programs: the last writer of inodes, fences, whole moments, far uids beside pods, nodes
+// Release 0.5.0: the last writer of inodes, fences, whole moments, far uids beside pods, nodes
 // that compare after each start, fewer copies of a pool, and the change of keys.
 inline constexpr uint32_t kFencingLevel = 12;
 
-inline constexpr uint32_t kFeatureLevel = kFencingLevel;
+// These programs: heads that compare their tables, files that follow the pool of their directory,
+// and restores that prove their result.
+inline constexpr uint32_t kSafeDefaultsLevel = 13;
+
+inline constexpr uint32_t kFeatureLevel = kSafeDefaultsLevel;
 
 }  // namespace dfs
