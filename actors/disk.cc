@@ -1,5 +1,7 @@
 #include "actors/disk.h"
 
+#include <algorithm>
+
 namespace dfs {
 
 namespace {
@@ -21,6 +23,21 @@ Result<void> write_file_atomically(Disk& disk, const std::string& path, const st
   DFS_CHECK((*file)->sync());
   DFS_CHECK(disk.rename(beside, path));
   return disk.sync_directory(directory_of(path));
+}
+
+Result<void> copy_on_disk(Disk& disk, const std::string& from, const std::string& to) {
+  constexpr uint64_t kCopiedAtOnce = 1 << 20;
+  DFS_VALUE(const auto file, disk.open(from, {.read_only = true}));
+  DFS_VALUE(const uint64_t size, file->size());
+  DFS_VALUE(const auto copy, disk.open(to, {.create = true}));
+  std::string bytes(std::min(kCopiedAtOnce, size), '\0');
+  for (uint64_t offset = 0; offset < size;) {
+    DFS_VALUE(const size_t length, file->read_at(offset, bytes.data(), bytes.size()));
+    if (length == 0) return {Code::io_error, from + " has become shorter"};
+    DFS_CHECK(copy->write_at(offset, bytes.data(), length));
+    offset += length;
+  }
+  return copy->sync();
 }
 
 Result<std::string> read_file(Disk& disk, const std::string& path, size_t bytes_max) {

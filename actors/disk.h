@@ -104,6 +104,8 @@ class Disk {
 
 // Small files that must be whole or absent: written beside, synced, renamed, directory synced.
 Result<void> write_file_atomically(Disk& disk, const std::string& path, const std::string& bytes);
+// The new file is synced, but its directory is not.
+Result<void> copy_on_disk(Disk& disk, const std::string& from, const std::string& to);
 // `too_large` over `bytes_max`.
 Result<std::string> read_file(Disk& disk, const std::string& path, size_t bytes_max = 1 << 20);
 

@@ -95,6 +95,21 @@ class Table {
   // means no bound. Sees the table as it was when the scan began.
   using Visit = std::function<bool(std::string_view key, std::string_view value)>;
   virtual Result<void> scan(std::string_view from, std::string_view until, const Visit& visit) = 0;
+  // A scan of the rows as they are now, for the pool: the actor may go on writing. Call the result
+  // once. Its visitor must stop within `rows_max` rows. Nobody may restore the table meanwhile.
+  using LaterScan = std::function<Result<void>(const Visit&)>;
+  virtual Result<LaterScan> scan_later(std::string_view from, size_t rows_max) {
+    auto rows = std::make_shared<std::vector<std::pair<std::string, std::string>>>();
+    DFS_CHECK(scan(from, {}, [&](std::string_view key, std::string_view value) {
+      rows->emplace_back(key, value);
+      return rows->size() < rows_max;
+    }));
+    return LaterScan([rows](const Visit& visit) {
+      (void)std::ranges::all_of(*rows,
+                                [&](const auto& row) { return visit(row.first, row.second); });
+      return Result<void>();
+    });
+  }
   // Returns once every batch written so far is on stable storage.
   virtual Result<void> flush() = 0;
   // False while memory holds about as much as it may of what the disk has not taken, for want of

@@ -75,6 +75,21 @@ struct ChangeMembers {
   DFS_MESSAGE(ChangeMembers, members, last_id, level)
 };
 
+// The first entry of a term, or of ten minutes. A table keeps those of its whole history, so two
+// members can find where their timelines have parted (actors/replica/timelines.md).
+struct Milestone {
+  LogIndex index = 0;  // 0: there is none
+  uint64_t term = 0;
+  int64_t time_ms = 0;
+  uint64_t hash = 0;      // of the table after the entry
+  LogIndex previous = 0;  // the entry before it; a restore leaves numbers out
+  bool is_same_entry(const Milestone& other) const {
+    return index == other.index && term == other.term && time_ms == other.time_ms;
+  }
+  bool operator==(const Milestone&) const = default;
+  DFS_FIELDS(index, term, time_ms, hash, previous)
+};
+
 // A log entry: the first of each leader's term.
 struct BecomeLeader {
   MemberId leader = 0;
@@ -149,9 +164,13 @@ struct AppendEntriesReply {
   std::string damaged = {};  // these three as in HeadStatus; a damaged member wants a snapshot
   uint64_t table_bytes = 0;
   uint64_t room_bytes = 0;
+  bool differs = false;  // the sender has given up its table and its log, and wants a snapshot
+  // The last one of its table, until this leader has compared the tables; then none.
+  std::vector<Milestone> milestone = {};
+  static constexpr size_t kFieldsWrittenAlways = 19;
   DFS_MESSAGE(AppendEntriesReply, group, from, to, term, accepted, prev_index, index, hint_term,
               applied, round, clock_ms, disk_bytes, disk_free_bytes, full, level, sent_us, damaged,
-              table_bytes, room_bytes)
+              table_bytes, room_bytes, differs, milestone)
 };
 
 struct SnapshotFile {
@@ -217,7 +236,9 @@ struct ReadIndex {
   uint64_t number = 0;
   LogIndex index = 0;  // 0: the sender cannot answer reads now
   uint64_t index_term = 0;
-  DFS_MESSAGE(ReadIndex, group, number, index, index_term)
+  uint64_t hash = 0;  // of its table at that entry; 0: not told
+  static constexpr size_t kFieldsWrittenAlways = 4;
+  DFS_MESSAGE(ReadIndex, group, number, index, index_term, hash)
 };
 
 }  // namespace dfs

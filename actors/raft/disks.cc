@@ -54,7 +54,23 @@ void Raft::limit_votes(Time now, const VoteLimits& limits) {
 }
 
 bool Raft::may_win(EntryId last, bool transfer) const {
-  return last.index >= heard_commit_ && limits_.allow(last, transfer);
+  return !given_up_ && last.index >= heard_commit_ && limits_.allow(last, transfer);
+}
+
+void Raft::give_up_log(Time now) {
+  given_up_ = true;
+  diverged_ = installing_ = false;
+  install_.reset();
+  if (role_ != Role::follower) become_follower(now, term(), 0);
+}
+
+// What the member has acknowledged counts for no further commit.
+void Raft::begin_anew(Progress& progress, const AppendEntriesReply& message) {
+  if (progress.flow == Flow::snapshot && progress.match == 0) return;
+  progress.match = progress.applied = 0;
+  progress.rollback_round = message.round;
+  progress.needs = std::max(commit_, term_begin_);
+  progress.become_snapshot();
 }
 
 // The request left after the member's last acknowledgement had arrived. So this is no late answer.

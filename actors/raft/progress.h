@@ -42,6 +42,7 @@ struct Progress {
   bool heard = false;  // at all
   uint32_t level = 0;  // its feature level; 0: it was not heard
   Room room;
+  bool differs = false;  // it has given up its table and its log
   bool standby = false;  // faster members make the majority, so it gets new entries in batches
 
   uint64_t match_round = 0;     // the leader's round when `match` grew last

@@ -124,6 +124,10 @@ class Raft {
   // For so long, the disk of this or another member has been slow. 0: it is no longer.
   void tell_slow(Time now, MemberId member, Time slow_for);
   void limit_votes(Time now, const VoteLimits& limits);
+  void tell_milestone(const Milestone& last) { milestone_ = last; }  // the next replies have it
+  // Its table or its log is not that of the group. Until it has installed a snapshot, it takes no
+  // entry, gives no vote and does not stand.
+  void give_up_log(Time now);
   Time wake_at() const;  // when tick() has something to do, if nothing else happens before
 
   // Appends an entry; its index, term and time are filled in. Errors: `not_leader`, `busy` (too
@@ -211,8 +215,9 @@ class Raft {
   // For how long the member has stored nothing in time. Of others only a leader knows.
   Time slow_for(Time now, MemberId member) const;
   bool is_stuck(Time now, MemberId member) const { return slow_for(now, member) >= kStuckAfter; }
-  // A leader has another history than the one that is committed here. The host must stop.
+  // A leader has another history than the one that is committed here. The host must give it up.
   bool diverged() const { return diverged_; }
+  bool has_given_up() const { return given_up_; }
 
  private:
   void on(Time now, const RequestVote& message);
@@ -276,6 +281,7 @@ class Raft {
   bool may_win(EntryId last, bool transfer) const;
   void notice_rollback(Progress& progress, const AppendEntriesReply& refusal);
   bool contradicts_commit(const AppendEntries& message) const;
+  void begin_anew(Progress& progress, const AppendEntriesReply& message);
 
   // standby.cc
   void choose_standbys();
@@ -320,6 +326,8 @@ class Raft {
   LogIndex heard_commit_ = 0;     // the highest that a leader has named
   int64_t leaderless_terms_ = 0;  // in a row
   bool diverged_ = false;
+  bool given_up_ = false;
+  Milestone milestone_;
   LogIndex commit_ = 0;
   LogIndex applied_ = 0;
   // Configurations by the entry that made them, the oldest committed one first.

@@ -64,7 +64,7 @@ void Raft::confirm_reads(Time now) {
 
 // If this log has the committed entry, it also has the same entries before it (Raft 5.3).
 void Raft::learn_commit(LogIndex index, uint64_t index_term) {
-  if (role_ == Role::follower && !installing_ && log_.term_at(index) == index_term) {
+  if (role_ == Role::follower && !installing_ && !given_up_ && log_.term_at(index) == index_term) {
     set_commit(index);
   }
 }

@@ -167,7 +167,10 @@ void Raft::on(Time now, const AppendEntriesReply& message) {
     progress.round = message.round;
     confirm_rounds(now);
   }
-  if (message.accepted) {
+  progress.differs = message.differs;
+  if (message.differs) {
+    begin_anew(progress, message);
+  } else if (message.accepted) {
     on_accepted(now, progress, message);
   } else {
     on_refused(progress, message);
@@ -280,12 +283,15 @@ void Raft::append_own(Time now, LogEntry entry) {
 
 void Raft::on(Time now, const AppendEntries& message) {
   // A term has two leaders only if this one has returned to the time when it was alone.
-  diverged_ |= role_ == Role::leader ? quorum_.alone(settings_.id) : contradicts_commit(message);
+  if (!given_up_) {
+    diverged_ |= role_ == Role::leader ? quorum_.alone(settings_.id) : contradicts_commit(message);
+  }
   if (role_ == Role::leader || diverged_) return;
   hear(now, message.from);
   heard_commit_ = std::max(heard_commit_, message.commit);
   // Only heartbeats tell it.
   if (message.entries.empty()) time_.told(now, message.time_ms);
+  if (given_up_) return answer(message, hard_promise_, false, 0);
   // Committed entries are the same everywhere.
   if (message.prev_index < commit_ || installing_) {
     return answer(message, hard_promise_, true, std::min(commit_, log_.stable()));
@@ -320,7 +326,9 @@ void Raft::answer(const AppendEntries& message, uint64_t promise, bool accepted,
 
 AppendEntriesReply Raft::reply_for(MemberId leader) const {
   auto reply = to<AppendEntriesReply>(leader);
-  reply.applied = applied_;
+  reply.applied = given_up_ ? 0 : applied_;
+  reply.differs = given_up_;
+  if (!given_up_ && milestone_.index != 0) reply.milestone = {milestone_};
   reply.disk_bytes = room_.disk_bytes;
   reply.disk_free_bytes = room_.disk_free_bytes;
   reply.full = room_.full;
@@ -364,7 +372,7 @@ void Raft::on(Time now, const InstallSnapshot& message) {
   if (role_ == Role::leader) return;
   hear(now, message.from);
   if (installing_) return;
-  if (message.index > commit_ && log_.term_at(message.index) != message.index_term) {
+  if (given_up_ || (message.index > commit_ && log_.term_at(message.index) != message.index_term)) {
     installing_ = true;
     install_ = message;
     return;
@@ -379,8 +387,9 @@ void Raft::on(Time now, const InstallSnapshot& message) {
 }
 
 void Raft::installed(Time now, const InstallSnapshot& snapshot) {
-  DFS_ASSERT(snapshot.index > commit_);
-  installing_ = false;
+  DFS_ASSERT(given_up_ || snapshot.index > commit_);
+  installing_ = given_up_ = false;
+  milestone_ = {};
   log_.restart_after(snapshot.index, snapshot.index_term);
   time_ms_ = snapshot.time_ms;
   commit_ = applied_ = snapshot.index;

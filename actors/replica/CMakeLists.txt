@@ -2,7 +2,9 @@ dfs_library(dfs_replica
   applied_state.cc
   apply.cc
   catch_up.cc
+  comparison.cc
   disk_probe.cc
+  divergence.cc
   event_rows.cc
   follower_reads.cc
   identity.cc
@@ -14,8 +16,10 @@ dfs_library(dfs_replica
   log_queue.cc
   log_trimmer.cc
   log_writer.cc
+  lost_tables.cc
   members_copy.cc
   membership.cc
+  milestones.cc
   peers.cc
   preparation.cc
   proposals.cc

@@ -2,6 +2,8 @@
 
 #include <memory>
 
+#include "actors/replica/milestones.h"
+
 namespace dfs {
 
 Result<void> AppliedState::load() {
@@ -24,11 +26,15 @@ Result<void> AppliedState::load() {
   }
   members_log_ = {{row_.index, members_}};
   flushed_to_ = row_.index;
+  DFS_VALUE(milestone_, last_milestone(tools_.table));
+  DFS_VALUE(const auto given_up, tools_.table.get(kGivenUpKey));
+  given_up_ = given_up.value_or("");
   return replies_.load(tools_.table);
 }
 
 void AppliedState::assume(const AppliedRow& row, const ChangeMembers& members) {
   row_ = row;
+  milestone_ = {};
   members_ = members;
 }
 

@@ -32,7 +32,9 @@ class AppliedState {
   void prepare(const LogEntry& entry);
   // Writes the rows of the next entry.
   Result<Outcome> apply(const LogEntry& entry, EntryEffect& effect) {
-    return apply_entry(entry, tools_.table, preparation_, replies_, row_, effect);
+    auto outcome = apply_entry(entry, tools_.table, preparation_, replies_, row_, effect);
+    if (outcome && effect.milestone.index != 0) milestone_ = effect.milestone;
+    return outcome;
   }
   // That entry was a ChangeMembers. members_after() must still know the entries from `needed` on.
   void change_members(const LogEntry& entry, LogIndex needed);
@@ -40,6 +42,8 @@ class AppliedState {
 
   const AppliedRow& row() const { return row_; }
   LogIndex index() const { return row_.index; }
+  const Milestone& milestone() const { return milestone_; }  // the last one
+  const std::string& given_up() const { return given_up_; }  // as kGivenUpKey was when it loaded
   LogIndex flushed_to() const { return flushed_to_; }
   const ChangeMembers& members() const { return members_; }
   // Nothing when that was too long ago.
@@ -58,6 +62,8 @@ class AppliedState {
   ReplicaTools& tools_;
   const ReplicaSeat& seat_;
   AppliedRow row_;
+  Milestone milestone_;
+  std::string given_up_;
   ChangeMembers members_;  // after `row_`
   // What was applied lately of those, so that a checkpoint finds its own.
   std::deque<std::pair<LogIndex, ChangeMembers>> members_log_;

@@ -1,9 +1,10 @@
 #include "actors/replica/apply.h"
 
 #include <algorithm>
-#include <cstring>
 
+#include "actors/replica/milestones.h"
 #include "actors/replica/replay.h"
+#include "actors/replica/state_hash.h"
 
 namespace dfs {
 
@@ -20,34 +21,6 @@ constexpr Duration kTableCatchesUp = std::chrono::milliseconds(20);
 // for a follower that saves, so that one gathers more.
 constexpr LogIndex kFollowerBatch = 8;
 constexpr LogIndex kSavingFollowerBatch = 64;
-
-constexpr uint64_t kHashFactor = 0x9e3779b97f4a7c15;
-
-uint64_t mix(uint64_t hash, uint64_t word) {
-  hash = (hash ^ word) * kHashFactor;
-  return hash ^ (hash >> 32);
-}
-
-uint64_t mix(uint64_t hash, std::string_view bytes) {
-  hash = mix(hash, bytes.size());
-  uint64_t word = 0;
-  for (; bytes.size() >= sizeof word; bytes.remove_prefix(sizeof word)) {
-    std::memcpy(&word, bytes.data(), sizeof word);
-    hash = mix(hash, word);
-  }
-  if (bytes.empty()) return hash;
-  word = 0;
-  std::memcpy(&word, bytes.data(), bytes.size());
-  return mix(hash, word);
-}
-
-uint64_t mix(uint64_t hash, const Batch& batch) {
-  for (const auto& [key, value] : batch.changes()) {
-    hash = mix(hash, key);
-    hash = value ? mix(hash, *value) : mix(hash, ~uint64_t{0});
-  }
-  return hash;
-}
 
 }  // namespace
 
@@ -165,6 +138,7 @@ bool LogApplier::apply_one(const LogEntry& entry) {
     tools_.watcher.members_changed();
   }
   if (entry.type == Type::BecomeLeader && seat_.running()) world_.leader_began(entry);
+  if (seat_.running()) world_.comparison.take_digest();
   if (seat_.running()) world_.follower_reads.answer_reads();
   return seat_.running() && !world_.health.stalled();
 }
@@ -198,6 +172,7 @@ Result<Outcome> apply_entry(const LogEntry& entry, Table& table, StateMachine& m
   if (entry.type == Type::ChangeMembers) batch.put(std::string(kMembersKey), entry.body);
   const uint64_t hash = mix(mix(mix(applied.hash, entry.index), entry.term), batch);
   const AppliedRow row{entry.index, entry.term, entry.time_ms, hash};
+  DFS_VALUE(effect.milestone, add_milestone(table, entry, applied, row, batch));
   batch.put(std::string(kAppliedKey), encode(row));
   if (const auto written = table.write(batch); !written) return written.error();
   applied = row;

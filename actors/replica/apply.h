@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "actors/replica/comparison.h"
 #include "actors/replica/follower_reads.h"
 #include "actors/replica/log_trimmer.h"
 #include "actors/replica/proposals.h"
@@ -22,6 +23,7 @@ class LogApplier {
     LogTrimmer& trimmer;
     Proposals& proposals;
     FollowerReads& follower_reads;
+    TableComparison& comparison;
     std::function<void(const LogEntry&)> leader_began;  // after each BecomeLeader
   };
 

@@ -36,8 +36,10 @@ void CatchUp::offer_snapshots() {
       continue;
     }
     const raft::Progress& progress = seat_.core().progress().at(member);
-    const LogIndex least = std::max(seat_.core().log().first() - 1,
-                                    progress.room.damaged.empty() ? 0 : progress.applied);
+    // A member that gives up its log must get back each commit that has counted on it.
+    const LogIndex had = progress.differs ? progress.needs : progress.applied;
+    const LogIndex least =
+        std::max(seat_.core().log().first() - 1, progress.room.damaged.empty() ? 0 : had);
     if (least > applied_.index()) continue;
     const SnapshotSource::Snapshot* snapshot = source_.offer(least);
     if (snapshot == nullptr) {

@@ -6,7 +6,7 @@ namespace dfs {
 
 void FollowerReads::read_anywhere(Go go) {
   if (seat_.refusal().code() != Code::not_leader) return leader_reads_.read(std::move(go));
-  if (health_.damaged()) return go(seat_.not_leader());
+  if (health_.damaged() || !health_.confirmed()) return go(seat_.not_leader());
   if (waiting() >= tools_.settings.proposals_max) {
     return go(LeaderReads::many_reads());
   }
@@ -35,6 +35,7 @@ void FollowerReads::on(const AskReadIndex& question) {
     if (may) {
       answer.index = applied_.index();
       answer.index_term = applied_.row().term;
+      answer.hash = applied_.row().hash;
     }
     tools_.peers.send(question.from, envelope_of(answer), seat_.core().members());
     if (!may) return;
@@ -47,6 +48,7 @@ void FollowerReads::on(const ReadIndex& answer) {
   if (asked_.empty() || answer.number != question_) return;
   if (answer.index == 0) return refuse_all(seat_.not_leader());
   index_ = answer.index;
+  hash_ = answer.hash;
   seat_.core().learn_commit(answer.index, answer.index_term);
   answer_reads();
   tools_.loop.pump();
@@ -55,6 +57,9 @@ void FollowerReads::on(const ReadIndex& answer) {
 void FollowerReads::answer_reads() {
   const LogIndex index = index_;
   if (index == 0 || applied_.index() < index) return;
+  if (applied_.index() == index && hash_ != 0 && hash_ != applied_.row().hash) {
+    return refuse_all(seat_.not_leader());
+  }
   for (const Go& go : end_question()) {
     if (seat_.running() && !installation_.replacing && applied_.index() == index) {
       go({});

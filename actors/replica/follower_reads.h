@@ -48,6 +48,7 @@ class FollowerReads {
   std::vector<Go> next_;   // these arrived after it was sent
   uint64_t question_ = 0;
   LogIndex index_ = 0;  // the answer; 0: none yet
+  uint64_t hash_ = 0;   // of the leader's table at that entry; 0: not told
   Bus::TimerId timer_ = 0;
 };
 

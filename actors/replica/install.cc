@@ -27,6 +27,7 @@ void SnapshotInstaller::start_install() {
 
 void SnapshotInstaller::consider_table(InstallSnapshot offer) {
   if (offer.to != seat_.id() || offer.term != seat_.core().term()) return;
+  if (seat_.core().has_given_up()) return;  // its log goes too
   world_.health.await_snapshot();
   if (installation_.fetch || installation_.replacing || seat_.now() < install_after_ ||
       seat_.leaving()) {
@@ -84,7 +85,7 @@ void SnapshotInstaller::make_room_for(uint64_t snapshot_bytes) {
     return;
   }
   if (!seat_.others_vote() || seat_.core().role() != raft::Role::follower) return;
-  if (world_.table_is_used()) return;
+  if (world_.table_is_used() || seat_.core().has_given_up()) return;
   world_.health.table_failed(
       {Code::corrupt, "the table was removed to make room for the table of the leader"});
   if (!seat_.running()) return;
@@ -106,7 +107,7 @@ void SnapshotInstaller::install() {
   if (!installation_.fetched || installation_.replacing || !seat_.running()) return;
   if (installation_.mending) return mend();
   const InstallSnapshot& snapshot = installation_.fetch->offer();
-  if (seat_.core().commit() >= snapshot.index) {
+  if (seat_.core().commit() >= snapshot.index && !seat_.core().has_given_up()) {
     return give_up_install({Code::conflict, "the log brought what the snapshot has"});
   }
   if (world_.writer.saving() || world_.table_is_used() || !tools_.log.idle()) return;
@@ -125,13 +126,13 @@ void SnapshotInstaller::replace_table() {
   tools_.log.run(
       [job, &disk = tools_.disk, &table = tools_.table, snapshots = tools_.snapshots,
        snapshot = installation_.fetch->offer(), directory = installation_.fetch->directory(),
-       home = tools_.settings.directory,
-       copies = tools_.settings.starts_without_table](LogStore& store) {
+       home = tools_.settings.directory, copies = tools_.settings.starts_without_table,
+       given_up = seat_.core().has_given_up()](LogStore& store) {
         // The new log will not tell how the members have changed since the copy.
         if (copies) job->outcome = remove_members_copy(disk, home);
         if (!job->outcome) return;
-        job->outcome =
-            install_snapshot(disk, table, store, snapshots, directory, snapshot, job->intact);
+        job->outcome = install_snapshot(disk, table, store, snapshots, directory, snapshot,
+                                        given_up, job->intact);
       },
       [this, job] {
         if (!seat_.running()) {
@@ -197,6 +198,7 @@ void SnapshotInstaller::installed(Result<void> outcome) {
                           snapshot.members);
   }
   const bool was_damaged = world_.health.table_replaced();
+  world_.table_replaced();
   world_.space.set_table_full(false);
   world_.trimmer.set_flush_wanted(false);
   world_.space.tell_room();

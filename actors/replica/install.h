@@ -22,6 +22,7 @@ class SnapshotInstaller {
     LogTrimmer& trimmer;
     StalenessWatch& staleness;
     std::function<bool()> table_is_used;  // by work in the pool
+    std::function<void()> table_replaced;
   };
 
   SnapshotInstaller(ReplicaTools& tools, const ReplicaSeat& seat, Installation& installation,

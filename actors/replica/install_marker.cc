@@ -9,7 +9,8 @@ namespace {
 struct Marker {
   LogIndex index = 0;
   uint64_t term = 0;
-  DFS_FIELDS(index, term)
+  bool given_up = false;
+  DFS_FIELDS(index, term, given_up)
 };
 
 std::string marker_path(const std::string& snapshots) {
@@ -23,7 +24,9 @@ Result<bool> is_replaced(Table& table, const Marker& marker) {
   if (!row) return row.error();
   const auto applied = *row ? decode<AppliedRow>(**row) : AppliedRow();
   if (!applied) return {Code::corrupt, "the table's applied index does not decode"};
-  return applied->index == marker.index && applied->term == marker.term;
+  if (applied->index != marker.index || applied->term != marker.term) return false;
+  DFS_VALUE(const auto given_up, table.get(kGivenUpKey));
+  return !given_up;
 }
 
 Result<void> remove_marker(Disk& disk, const std::string& snapshots) {
@@ -35,9 +38,9 @@ Result<void> remove_marker(Disk& disk, const std::string& snapshots) {
 
 Result<void> install_snapshot(Disk& disk, Table& table, LogStore& log, const std::string& snapshots,
                               const std::string& directory, const InstallSnapshot& snapshot,
-                              bool& intact) {
+                              bool given_up, bool& intact) {
   intact = true;
-  const Marker marker{snapshot.index, snapshot.index_term};
+  const Marker marker{snapshot.index, snapshot.index_term, given_up};
   const auto replaced = is_replaced(table, marker);
   if (!replaced) return replaced.error();
   if (!*replaced) {
@@ -66,7 +69,7 @@ Result<void> finish_install(Disk& disk, Table& table, LogStore& log, const std::
   if (!replaced) return replaced.error();
   // Otherwise the table was not replaced, or the log goes on from there already.
   const raft::Log entries(log.base(), log.base_term(), log.terms(), log.last());
-  if (*replaced && entries.term_at(marker->index) != marker->term) {
+  if (*replaced && (marker->given_up || entries.term_at(marker->index) != marker->term)) {
     DFS_CHECK(log.restart_after(marker->index, marker->term));
   }
   return remove_marker(disk, snapshots);

@@ -10,8 +10,9 @@
 namespace dfs {
 
 struct EntryEffect {
-  bool repeated = false;  // the entry repeats a request, and the machine has not seen it
-  uint64_t bytes = 0;     // of the rows that it wrote
+  bool repeated = false;     // the entry repeats a request, and the machine has not seen it
+  uint64_t bytes = 0;        // of the rows that it wrote
+  Milestone milestone = {};  // if the entry is one
 };
 
 // One entry becomes one batch of rows. A replica and a Replay both use it, so their hashes agree.

@@ -84,6 +84,23 @@ void Replica::lend_checkpoint(std::function<void(Result<std::shared_ptr<const Ch
   state_->lender.lend_checkpoint(std::move(done));
 }
 
+void Replica::give_up_table(std::string why, uint64_t incarnation) {
+  const auto alive = state_;
+  alive->divergence.give_up(std::move(why), incarnation);
+}
+
+std::optional<TableLoss> Replica::setting_aside() const {
+  return state_->divergence.setting_aside();
+}
+
+bool Replica::has_given_up() const {
+  return state_->seat.running() && state_->seat.core().has_given_up();
+}
+
+bool Replica::is_alone() const {
+  return state_->seat.running() && state_->divergence.is_alone();
+}
+
 void Replica::moved(const Member& member) {
   state_->changes.moved(member);
 }

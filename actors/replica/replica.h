@@ -64,6 +64,18 @@ struct Checkpoint {
   AppliedRow at;
 };
 
+// Why a member has given up its table (timelines.md).
+struct TableLoss {
+  std::string why;
+  bool was_alone = false;    // it has led as the only voter
+  uint64_t incarnation = 0;  // not 0: the cluster was restored without it, and has this one now
+  MemberId member = 0;       // that it was then
+  DFS_FIELDS(why, was_alone, incarnation, member)
+};
+inline constexpr const char* kWasAlone = "it has returned to the time when it was the only head";
+inline constexpr const char* kHasOtherEntries = "it has changes that the other heads never had";
+inline constexpr const char* kHasOtherRows = "its table is not that of the other heads";
+
 enum class LogReader { archive, vault };
 
 // Everything it is given must outlive it, and the table and disk also its jobs on the pool. All of
@@ -85,6 +97,8 @@ class Replica {
     std::function<void(const std::string& why)> damaged = {};
     // This member has stopped for good, after open() had succeeded.
     std::function<void(const Error& why)> failed = {};
+    // This member has given up its table, and sets it aside (lost_tables.h).
+    std::function<void()> table_lost = {};
   };
 
   Replica(Bus& bus, Disk& disk, Table& table, StateMachine& machine, ReplicaSettings settings);
@@ -157,6 +171,13 @@ class Replica {
   // The log keeps the entries after this one too, up to a few times its usual size.
   void keep_log_after(LogReader reader, std::optional<LogIndex> index);
   void lend_checkpoint(std::function<void(Result<std::shared_ptr<const Checkpoint>>)> done);
+
+  // The table is not that of the group. The member sets it aside, and answers nothing until a
+  // leader has sent another one. `incarnation` is as in TableLoss.
+  void give_up_table(std::string why, uint64_t incarnation);
+  std::optional<TableLoss> setting_aside() const;  // until that is durable
+  bool has_given_up() const;                       // and has no other table yet
+  bool is_alone() const;                           // it is the only voter
 
   // On any member: another member has these addresses now. The leader writes them into the log.
   void moved(const Member& member);

@@ -20,5 +20,9 @@ struct AppliedRow {
 inline constexpr std::string_view kAppliedKey("\0applied", 8);
 // The ChangeMembers applied last.
 inline constexpr std::string_view kMembersKey("\0members", 8);
+// The last Milestone. Each one is also under this key with its index (milestones.h).
+inline constexpr std::string_view kMilestoneKey("\0milestone", 10);
+// Why the member has given this table up. The row goes with the table.
+inline constexpr std::string_view kGivenUpKey("\0given-up", 9);
 
 }  // namespace dfs

@@ -9,14 +9,6 @@ namespace {
 
 constexpr Duration kHandOver = std::chrono::seconds(1);
 
-Error other_history(const std::string& directory) {
-  return {Code::conflict,
-          "the log in " + directory +
-              " has committed changes that the leading head lacks, because some heads have run "
-              "from old copies of their disks; move the data of this head aside, and let the "
-              "machine join again"};
-}
-
 }  // namespace
 
 Replica::State::State(Bus& bus, Disk& disk, Table& table, StateMachine& machine,
@@ -32,6 +24,9 @@ Replica::State::State(Bus& bus, Disk& disk, Table& table, StateMachine& machine,
                 if (tools.watcher.damaged) tools.watcher.damaged(health.damage());
               },
               [this] { lose_leadership(); }}),
+      divergence(tools, seat, applied, installation, health, [this] { installer.drop_fetch(); }),
+      comparison(tools, seat, applied, installation, health,
+                 [this] { divergence.give_up(kHasOtherRows); }),
       space(tools, seat, applied, installation, health,
             [this] {
               trimmer.fit_log();
@@ -48,11 +43,11 @@ Replica::State::State(Bus& bus, Disk& disk, Table& table, StateMachine& machine,
       staleness(tools, seat, applied, installation, health),
       applier(tools, seat,
               {applied, installation, health, space, source, trimmer, proposals, follower_reads,
-               [this](const LogEntry& entry) { applied_leader(entry); }}),
+               comparison, [this](const LogEntry& entry) { applied_leader(entry); }}),
       lender(tools, seat, applied, installation, [this] { installer.install(); }),
-      installer(
-          tools, seat, installation,
-          {applied, health, space, writer, trimmer, staleness, [this] { return table_is_used(); }}),
+      installer(tools, seat, installation,
+                {applied, health, space, writer, trimmer, staleness,
+                 [this] { return table_is_used(); }, [this] { comparison.table_replaced(); }}),
       opening(tools, seat, applied, health,
               [this](Result<void> outcome) { opened(std::move(outcome)); }) {}
 
@@ -72,6 +67,8 @@ void Replica::State::opened(Result<void> outcome) {
                    {"term", seat.core().term()},
                    {"log_bytes", tools.log.facts().bytes}});
     seat.enter(Phase::open);
+    divergence.begin();
+    comparison.begin();
     guard.begin();
   } else {
     seat.fail(outcome.error());
@@ -103,9 +100,12 @@ bool Replica::State::receive_as(const Envelope& envelope, Part& part) {
 bool Replica::State::receive(const Envelope& envelope) {
   if (seat.group().empty()) return false;
   const Type type = envelope.header.type;
-  if (type == AskLogPosition::kType) return receive_as<AskLogPosition>(envelope, guard);
+  if (type == AskLogPosition::kType) return receive_as<AskLogPosition>(envelope, *this);
   if (type == LogPosition::kType) return receive_as<LogPosition>(envelope, guard);
   if (type == SlowDisk::kType) return receive_as<SlowDisk>(envelope, probe);
+  if (type == CompareTables::kType) return receive_as<CompareTables>(envelope, comparison);
+  if (type == TableDigest::kType) return receive_as<TableDigest>(envelope, comparison);
+  if (type == TableVerdict::kType) return receive_as<TableVerdict>(envelope, *this);
   switch (type) {
     case Type::AskReadIndex:
       return receive_as<AskReadIndex>(envelope, follower_reads);
@@ -142,9 +142,22 @@ bool Replica::State::listens() const {
   return seat.running() && (!seat.leaving() || seat.core().role() == raft::Role::leader);
 }
 
+void Replica::State::on(const AskLogPosition& question) {
+  if (divergence.admits(question)) guard.on(question);
+}
+
+void Replica::State::on(const TableVerdict& verdict) {
+  verdict.number == 0 ? divergence.on(verdict) : comparison.on(verdict);
+}
+
 void Replica::State::step(const Envelope& envelope, raft::Message message) {
+  const auto alive = shared_from_this();
   raft::Raft& core = seat.core();
+  const auto [to, term] =
+      std::visit([](const auto& each) { return std::pair(each.to, each.term); }, message);
   tools.peers.heard(message, envelope.link);
+  if (to == seat.id() && !divergence.admits(message)) return;
+  core.tell_milestone(comparison.has_agreed_in(term) ? Milestone() : applied.milestone());
   const auto promise = staleness.promise_in(message);
   seat.tell_clock();
   std::optional<InstallSnapshot> offer;
@@ -154,7 +167,7 @@ void Replica::State::step(const Envelope& envelope, raft::Message message) {
   const auto* const append = std::get_if<AppendEntries>(&message);
   applier.set_entries_flow(append != nullptr && !append->entries.empty());
   core.step(seat.now(), std::move(message));
-  if (core.diverged()) return fail(other_history(tools.settings.directory));
+  if (core.diverged()) return divergence.give_up(kHasOtherEntries);
   for (const raft::Rollback& rollback : core.take_rollbacks()) {
     tools.bus.log(Level::warn, "a head has returned to an older state",
                   {{"head", rollback.member}, {"had", rollback.had}, {"has", rollback.has}});
@@ -187,6 +200,9 @@ void Replica::State::pump() {
     installer.install();
     if (!seat.running()) break;
     applier.apply_committed();
+    if (!seat.running()) break;
+    comparison.tend();
+    if (seat.running()) notice_leadership();
     if (!seat.running()) break;
     leader_reads.answer();
     if (!seat.running()) break;
@@ -222,9 +238,17 @@ void Replica::State::set_timer() {
 // The first entry of its own term: all that was committed before has been applied.
 void Replica::State::applied_leader(const LogEntry& entry) {
   if (seat.core().role() != raft::Role::leader || entry.term != seat.core().term()) return;
-  seat.begin_leading(entry.term);
+  elected_term_ = entry.term;
+  begin_leading();
+}
+
+void Replica::State::begin_leading() {
+  const raft::Raft& core = seat.core();
+  const bool is_elected = core.role() == raft::Role::leader && core.term() == elected_term_;
+  if (!is_elected || !comparison.may_lead() || health.stalled()) return;
+  seat.begin_leading(std::exchange(elected_term_, 0));
   staleness.forget_promise();
-  tools.bus.log(Level::info, "leading", {{"term", entry.term}, {"applied", entry.index}});
+  tools.bus.log(Level::info, "leading", {{"term", core.term()}, {"applied", applied.index()}});
   if (tools.watcher.leading) tools.watcher.leading();
 }
 
@@ -232,6 +256,7 @@ void Replica::State::notice_leadership() {
   const bool leads =
       seat.core().role() == raft::Role::leader && seat.core().term() == seat.leading_term();
   if (seat.leads() && !leads) lose_leadership();
+  if (seat.running()) begin_leading();
   if (!seat.gone()) changes.notice_transfer();
 }
 
@@ -310,7 +335,8 @@ void Replica::State::hand_over_and_close() {
 }
 
 bool Replica::State::table_is_used() const {
-  return trimmer.flushing() || applier.reading_log() || source.making() || lender.making();
+  return trimmer.flushing() || applier.reading_log() || source.making() || lender.making() ||
+         comparison.scanning() || divergence.setting_aside();
 }
 
 bool Replica::State::idle() const {
@@ -318,7 +344,7 @@ bool Replica::State::idle() const {
   const bool hands_over = handing_over_ && seat.running() &&
                           seat.core().role() == raft::Role::leader && seat.core().transferring();
   return !saves && !hands_over && proposals.waiting() == 0 && !trimmer.flushing() &&
-         !installation.replacing && tools.log.idle() && !lender.making();
+         !installation.replacing && tools.log.idle() && !lender.making() && !comparison.scanning();
 }
 
 void Replica::State::close_when_idle() {

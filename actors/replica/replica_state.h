@@ -8,6 +8,7 @@
 
 #include "actors/replica/apply.h"
 #include "actors/replica/disk_probe.h"
+#include "actors/replica/divergence.h"
 #include "actors/replica/install.h"
 #include "actors/replica/lending.h"
 #include "actors/replica/membership.h"
@@ -43,6 +44,8 @@ struct Replica::State final : ReplicaLoop {
   AppliedState applied;
   Installation installation;
   TableHealth health;
+  Divergence divergence;
+  TableComparison comparison;
   ReplicaSpace space;
   LogWriter writer;
   SnapshotSource source;
@@ -65,10 +68,13 @@ struct Replica::State final : ReplicaLoop {
   template <Message M, class Part>
   bool receive_as(const Envelope& envelope, Part& part);
   bool listens() const;
+  void on(const AskLogPosition& question);
+  void on(const TableVerdict& verdict);
   void step(const Envelope& envelope, raft::Message message);
   void set_timer();
 
   void applied_leader(const LogEntry& entry);
+  void begin_leading();
   void notice_leadership();
   void lose_leadership();
   void answer_all(const Error& error);
@@ -81,6 +87,7 @@ struct Replica::State final : ReplicaLoop {
   std::vector<std::function<void()>> closed_;
   Bus::TimerId timer_ = 0;
   raft::Time timer_at_{};
+  uint64_t elected_term_ = 0;  // it leads this term when its table is confirmed
   bool pumping_ = false;
   bool pump_again_ = false;
   bool handing_over_ = false;  // on close()

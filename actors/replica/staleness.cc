@@ -37,6 +37,7 @@ std::optional<Duration> StalenessWatch::staleness() const {
   if (!seat_.running() || installation_.replacing || health_.stalled() || applied_.index() == 0) {
     return std::nullopt;
   }
+  if (!health_.confirmed()) return std::nullopt;
   if (!fresh_at_) {
     const int64_t age_ms = seat_.core().time().at(seat_.now()) - applied_.row().time_ms;
     return age_ms < 0 ? Duration::max() : Duration(std::chrono::milliseconds(age_ms));

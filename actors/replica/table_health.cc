@@ -46,6 +46,12 @@ void TableHealth::table_failed(const Error& why) {
   if (seat_.running() && seat_.leads()) listener_.cannot_lead();
 }
 
+void TableHealth::give_up(const std::string& why) {
+  stalled_ = true;
+  damage_ = why;
+  listener_.damaged();
+}
+
 void TableHealth::await_snapshot() {
   applies_after_ = seat_.now() + kOfferPatience;
 }

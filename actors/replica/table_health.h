@@ -31,6 +31,10 @@ class TableHealth {
   // The table could not apply an entry, or could not be flushed. The member stalls, or it fails.
   void table_failed(const Error& why);
   void start_stalled() { stalled_ = true; }
+  // The table is not that of the group. The member stalls, also if it is the only voter.
+  void give_up(const std::string& why);
+  // A comparison has shown that a majority has the same table, or has put that in doubt.
+  void set_confirmed(bool confirmed) { confirmed_ = confirmed; }
   // A follower applies nothing for a while, so that a snapshot can be newer than its table.
   void await_snapshot();
   // A snapshot has replaced the table. Returns whether the old one was damaged.
@@ -38,8 +42,9 @@ class TableHealth {
 
   const std::string& damage() const { return damage_; }  // empty: the table can be trusted
   bool damaged() const { return !damage_.empty(); }
-  bool stalled() const { return stalled_; }  // it cannot even apply the next entry
-  bool applies() const;                      // whether entries may be applied now
+  bool stalled() const { return stalled_; }      // it cannot even apply the next entry
+  bool confirmed() const { return confirmed_; }  // else it answers no client
+  bool applies() const;                          // whether entries may be applied now
 
  private:
   void found_damage(const Error& why);
@@ -51,6 +56,7 @@ class TableHealth {
   const Listener listener_;
   std::string damage_;
   bool stalled_ = false;
+  bool confirmed_ = false;
   raft::Time applies_after_{};
   raft::Time hand_over_after_{};
 };

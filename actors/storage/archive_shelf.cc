@@ -81,15 +81,7 @@ Result<void> ArchiveShelf::copy_file(const std::string& name, const ArchiveShelf
   DFS_VALUE(const auto file, disk_->open(path_of(name), {.read_only = true}));
   DFS_VALUE(const uint64_t size, file->size());
   DFS_CHECK(target.check_room(size));
-  DFS_VALUE(const auto copy, disk_->open(target.path_of(name), {.create = true}));
-  std::string bytes(std::min<uint64_t>(kPartBytes, size), '\0');
-  for (uint64_t offset = 0; offset < size;) {
-    DFS_VALUE(const size_t length, file->read_at(offset, bytes.data(), bytes.size()));
-    if (length == 0) return {Code::io_error, path_of(name) + " has become shorter"};
-    DFS_CHECK(copy->write_at(offset, bytes.data(), length));
-    offset += length;
-  }
-  return copy->sync();
+  return copy_on_disk(*disk_, path_of(name), target.path_of(name));
 }
 
 Result<ArchiveFiles> ArchiveShelf::list(const std::string& after) const {

@@ -137,12 +137,23 @@ class RocksTable : public Table {
     const rocksdb::Slice bound(end);
     rocksdb::ReadOptions options;
     if (!end.empty()) options.iterate_upper_bound = &bound;
-    const std::unique_ptr<rocksdb::Iterator> row(db_->NewIterator(options));
-    for (row->Seek(slice_of(from)); row->Valid(); row->Next()) {
-      if (!visit(row->key().ToStringView(), row->value().ToStringView())) break;
-    }
-    if (!row->status().ok()) return failed_read("scan", row->status());
+    const rocksdb::Status status = iterate(options, from, visit);
+    if (!status.ok()) return failed_read("scan", status);
     return {};
+  }
+
+  // A failure does not count as a failed read, because it concerns no entry that is applied.
+  Result<LaterScan> scan_later(std::string_view from, size_t) override {
+    if (!db_) return *damage_.first();
+    DFS_CHECK(hand_over());
+    rocksdb::ReadOptions options;
+    options.snapshot = db_->GetSnapshot();
+    options.fill_cache = false;
+    return LaterScan([this, options, first = std::string(from)](const Visit& visit) {
+      const rocksdb::Status status = iterate(options, first, visit);
+      db_->ReleaseSnapshot(options.snapshot);
+      return status.ok() ? Result<void>() : error("scan", status);
+    });
   }
 
   Result<void> flush() override {
@@ -217,6 +228,15 @@ class RocksTable : public Table {
   }
 
  private:
+  rocksdb::Status iterate(const rocksdb::ReadOptions& options, std::string_view from,
+                          const Visit& visit) {
+    const std::unique_ptr<rocksdb::Iterator> row(db_->NewIterator(options));
+    for (row->Seek(slice_of(from)); row->Valid(); row->Next()) {
+      if (!visit(row->key().ToStringView(), row->value().ToStringView())) break;
+    }
+    return row->status();
+  }
+
   void begin_tending() {
     if (!settings_.tended || !db_) return;
     RocksReclaimer::Owner owner{[this] { return hand_over(); },

@@ -9,7 +9,8 @@ from support import MIB, check, check_equal, wait_until
 ANNOUNCE, HEARTBEAT, ADD_HEAD, CLUSTER_MAP, EVENT, TICKET_KEYS = 100, 103, 110, 105, 500, 720
 CONSENSUS = {"RequestVote": 600, "AppendEntries": 602, "InstallSnapshot": 604, "ReadSnapshot": 606,
              "TimeoutNow": 607, "AskReadIndex": 608, "ReadIndex": 609, "AskLogPosition": 610,
-             "LogPosition": 611, "SlowDisk": 612}
+             "LogPosition": 611, "SlowDisk": 612, "CompareTables": 620, "TableDigest": 624,
+             "TableVerdict": 628}
 # Of a storage node, for administrators and nodes: bodies that would be good from one.
 INSIDE = {"blocks": (LIST_BLOCKS, {}), "digests": (450, {}), "copies": (452, {"group": 0}),
           "fill": (454, {"group": 0, "epoch": 1 << 30, "sources": [

@@ -13,6 +13,7 @@ dfs_test_suite(replica
   replica_rocks_test.cc
   replica_snapshot_test.cc
   replica_test.cc
+  replica_timelines_test.cc
   log/log_crash_test.cc
   log/log_raft_test.cc
   log/log_record_test.cc

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/replica/lost_tables.h"
 #include "actors/replica/preparation.h"
 #include "actors/replica/replica.h"
 #include "actors/table/mem_table.h"
@@ -162,10 +163,23 @@ struct Head {
     REQUIRE(answer->calls == 1);
     return answer->outcome ? answer->outcome->body : name_of(answer->outcome.code());
   }
-  std::vector<std::string> entries() {
+  std::vector<std::string> entries() { return entries_in(table); }
+  // Those of each table that it has given up.
+  std::vector<std::vector<std::string>> lost_entries() {
+    std::vector<std::vector<std::string>> found;
+    const auto waiting = lost_tables(disk, settings.directory);
+    REQUIRE(waiting.ok());
+    for (const LostTable& lost : *waiting) {
+      const auto make = [](Table&) { return std::make_unique<CommandList>(); };
+      Replay replay(std::make_shared<MemTable>(), make, settings);
+      REQUIRE(load_lost_table(disk, lost, "/scratch", replay).ok());
+      found.push_back(entries_in(replay.table()));
+    }
+    return found;
+  }
+  static std::vector<std::string> entries_in(Table& rows) {
     std::vector<std::string> found;
-    REQUIRE(table
-                .scan("entry/", after_prefix("entry/"),
+    REQUIRE(rows.scan("entry/", after_prefix("entry/"),
                       [&](std::string_view, std::string_view value) {
                         found.emplace_back(value.substr(0, value.find('@')));
                         return true;

@@ -224,7 +224,7 @@ TEST_SUITE("replica") {
     CHECK(votes == std::vector{false, true});
   }
 
-  TEST_CASE("a member stops and keeps its data when the others have gone on from the past") {
+  TEST_CASE("a member sets its table aside when the others have gone on from the past") {
     ThreeDisks group;
     group.commit_and_forget();
     group.pass = group.isolating(1);
@@ -232,28 +232,10 @@ TEST_SUITE("replica") {
     group.start(3);
     REQUIRE(group.run_until([&] { return group.leads() > 1; }));
     group.pass = nullptr;
-    group.run(2s);
-    CHECK(group.has_logged(1, "replica failed"));
-    CHECK(group.at(1).entries() == Names{"precious"});
     CHECK(group.ask("other") == "other is number 0");
-  }
-
-  TEST_CASE("a founder that returns to the time when it was alone stops") {
-    ReplicaGroup group(3);
-    group.start(1, true);
-    group.run(1s);
-    const auto disk = group.at(1).disk.copy([] { return uint64_t{0}; });
-    const FailingTable table = group.at(1).table;
-    for (const MemberId id : {2, 3}) REQUIRE(group.join(id).ok());
-    REQUIRE(group.run_until([&] { return group.voters() == 3; }));
-    group.at(1).kill();
-    REQUIRE(group.ask("a") == "a is number 0");
-    group.at(1).disk.return_to(*disk, "/");
-    group.at(1).table = table;
-    group.start(1);
-    group.run(3s);
-    CHECK(group.at(1).replica->core() == nullptr);
-    CHECK(group.ask("b") == "b is number 1");
+    CHECK(group.run_until([&] { return group.equal(); }));
+    CHECK(group.at(1).entries() == Names{"other"});
+    CHECK(group.at(1).lost_entries() == std::vector{Names{"precious"}});
   }
 }
 

@@ -120,6 +120,22 @@ TEST_SUITE("table") {
     });
   }
 
+  TEST_CASE("a later scan sees the table as it was when it was prepared") {
+    on_each_table([](Table& table) {
+      for (const char* key : {"a", "b", "c"}) put(table, key, "old");
+      const auto scan = table.scan_later("b", 10);
+      REQUIRE(scan.ok());
+      for (const char* key : {"c", "d"}) put(table, key, "new");
+      Rows seen;
+      const auto visit = [&](std::string_view key, std::string_view value) {
+        seen.emplace_back(key, value);
+        return true;
+      };
+      REQUIRE((*scan)(visit).ok());
+      CHECK(seen == Rows{{"b", "old"}, {"c", "old"}});
+    });
+  }
+
   TEST_CASE("numbers in keys sort as numbers") {
     std::string small, large;
     append_u64(small, 255);
