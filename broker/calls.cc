@@ -251,7 +251,9 @@ Instant Calls::pause_after(Patience& patience) {
 
 Task<Result<Envelope>> Calls::call(Link link, Envelope envelope, bool has_grant,
                                    CallOptions options) {
-  if (options.shows_ticket) {
+  if (!options.ticket.empty()) {
+    envelope.header.ticket = std::move(options.ticket);
+  } else if (options.shows_ticket) {
     envelope.header.ticket = ticket_;
   } else if (!has_grant && pass_ && envelope.header.to.starts_with("storage")) {
     envelope.header.ticket = pass_();

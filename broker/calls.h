@@ -21,7 +21,7 @@ struct CallOptions {
   uint64_t trace = 0;
   uint64_t request = 0;       // 0: a fresh id. The same id marks a retry of the same request.
   bool shows_ticket = false;  // of call(): to a head; storage nodes are shown a pass, if anything
-  std::string ticket = {};    // of ask(): somebody else's, in place of one's own
+  std::string ticket = {};    // somebody else's, in place of one's own ticket or pass
   // Of call(), for payloads. While they move, or wait behind others that do, `moving` is told
   // several times a second how many bytes of the payload have, of the request and of the reply, for
   // which `reply_bytes` are expected. On a fast line it is told nothing: the reply is there before.

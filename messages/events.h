@@ -17,6 +17,7 @@
 // snapshot-schedule-set, snapshot-schedule-removed, mounts-fenced, files-given-up,
 // sealing-key-changed.
 // Of maintenance: node-maintenance-began, node-maintenance-ended, pool-retired.
+// Of a table that a head has given up: files-rescued.
 // Of the vault: vault-set, vault-removed, vault-pool-set, vault-taken-over, vault-restored,
 // vault-resumed, vault-restore-began, vault-restore-ended, vault-healed.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,

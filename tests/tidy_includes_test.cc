@@ -74,7 +74,7 @@ const std::vector<IncludeRule> kIncludeRules = {
      Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/",
            "actors/accounts/machine/", "actors/monitor/", "actors/common/examination.h",
            "actors/client/pack_store.h", "actors/common/node_probe.h", "actors/vault/",
-           "actors/common/fill_room.h", "actors/common/disk_hang.h"} +
+           "actors/common/fill_room.h", "actors/common/disk_hang.h", "actors/server/ports.h"} +
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/monitor/tls/x509.", {"messages/", "actors/monitor/tls/"}, {"gnutls"}},

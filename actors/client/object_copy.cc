@@ -50,24 +50,25 @@ class StoredBytes : public Source {
   const uint64_t block_;
 };
 
-// The order outlives the upload.
 class ArrivingBytes : public Source {
  public:
-  explicit ArrivingBytes(const ObjectArrival& order) : order_(order) {}
+  using Read = std::function<Task<Result<std::string>>(FileRange)>;
+  ArrivingBytes(uint64_t size, Read read) : size_(size), read_(std::move(read)) {}
 
-  uint64_t size() const override { return order_.label.hint.size; }
+  uint64_t size() const override { return size_; }
   bool seekable() const override { return true; }
   Result<size_t> read(uint64_t, void*, size_t) override { return size_t{0}; }
 
   Task<Result<std::string>> fetch(uint64_t offset, size_t size) override {
     const FileRange range{offset, size};
-    Result<std::string> bytes = DFS_AWAIT(order_.read(range));
+    Result<std::string> bytes = DFS_AWAIT(read_(range));
     if (!bytes) co_return Error{Code::conflict, bytes.error().text};  // as in StoredBytes
     co_return bytes;
   }
 
  private:
-  const ObjectArrival& order_;
+  const uint64_t size_;
+  const Read read_;
 };
 
 TransferOptions options_of_copy(uint64_t block_bytes, uint32_t jobs, Duration deadline) {
@@ -131,13 +132,22 @@ Task<Result<void>> copy_object(Workbench bench, ObjectCopy order) {
 
 // One stream asks for the bytes in their order.
 Task<Result<void>> store_object(Workbench bench, ObjectArrival order) {
-  Upload upload(bench, std::make_shared<ArrivingBytes>(order),
+  Upload upload(bench, std::make_shared<ArrivingBytes>(order.label.hint.size, order.read),
                 "object " + std::to_string(order.object),
                 options_of_copy(order.label.hint.block_bytes, 1,
                                 order.format ? kCopyDeadline : kArrivalDeadline));
   if (order.format) upload.use_format(*order.format);
   upload.make_move({order.object, order.grant, order.pool}, {order.label.path, order.label.hint},
                    order.commit);
+  DFS_AWAIT_OK(upload.run());
+  co_return Result<void>();
+}
+
+Task<Result<void>> store_content(Workbench bench, ContentArrival order) {
+  Upload upload(bench, std::make_shared<ArrivingBytes>(order.size, order.read), order.path,
+                options_of_copy(0, 1, kCopyDeadline));
+  upload.make_key(order.hinted_path, order.commit);
+  if (order.encrypts) upload.use_server_key();
   DFS_AWAIT_OK(upload.run());
   co_return Result<void>();
 }

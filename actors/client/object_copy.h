@@ -63,4 +63,16 @@ struct ObjectArrival {
 
 Task<Result<void>> store_object(Workbench bench, ObjectArrival order);
 
+// Content that becomes a new object in the pool of `path`, however small it is.
+struct ContentArrival {
+  std::string path = {};
+  std::string hinted_path = {};  // for a rebuild; it must differ from `path`
+  uint64_t size = 0;
+  bool encrypts = false;                                          // also in a plain pool
+  std::function<Task<Result<std::string>>(FileRange)> read = {};  // these two as in ObjectArrival
+  std::function<Task<Result<void>>(CommitFile)> commit = {};
+};
+
+Task<Result<void>> store_content(Workbench bench, ContentArrival order);
+
 }  // namespace dfs

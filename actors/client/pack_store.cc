@@ -34,6 +34,10 @@ Task<Result<void>> PackStore::store(ObjectArrival order) {
   return store_object(tools_->bench(), std::move(order));
 }
 
+Task<Result<void>> PackStore::store(ContentArrival order) {
+  return store_content(tools_->bench(), std::move(order));
+}
+
 Task<Result<std::vector<Payload>>> PackStore::read(SliceList file, FileRange range) {
   TransferOptions options;
   options.deadline = Duration::zero();  // each copy gets one try

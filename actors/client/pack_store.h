@@ -51,6 +51,7 @@ class PackStore {
   Task<Result<std::vector<Payload>>> read(SliceList file, FileRange range);
   Task<Result<void>> copy(ObjectCopy order);
   Task<Result<void>> store(ObjectArrival order);
+  Task<Result<void>> store(ContentArrival order);
 
  private:
   const std::unique_ptr<BareBench> tools_;

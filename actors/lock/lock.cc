@@ -231,6 +231,10 @@ void Lock::lead() {
   state_->lead();
 }
 
+void Lock::tickets_changed() {
+  if (state_->serving()) state_->accounts.tickets().refresh();
+}
+
 void Lock::follow() {
   state_->follow();
 }

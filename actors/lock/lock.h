@@ -43,6 +43,7 @@ class Lock : public Actor {
   // As the replica's watcher was told.
   void lead();
   void follow();
+  void tickets_changed();  // by an operation of the monitor
   // Calls `then` when the first password that was told is in the log, or the attempt has failed.
   // Calls it at once when no password is on its way.
   void after_founding(std::function<void()> then);

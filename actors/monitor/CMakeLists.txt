@@ -18,6 +18,7 @@ dfs_library(dfs_monitor
   news.cc
   recovery_guard.cc
   reign.cc
+  rescue_requests.cc
   server_requests.cc
   status.cc
   table_questions.cc
@@ -203,9 +204,18 @@ dfs_library(dfs_monitor
   recovery/import_packs.cc
   recovery/incarnations.cc
   recovery/list_former.cc
+  recovery/lost_and_found.cc
   recovery/new_incarnation.cc
   recovery/raise_epoch.cc
   recovery/restorer.cc
+  rescue/commit_rescue.cc
+  rescue/compare_rescue.cc
+  rescue/file_copy.cc
+  rescue/lost_source.cc
+  rescue/lost_walk.cc
+  rescue/note_rescue.cc
+  rescue/rescue_run.cc
+  rescue/rescuer.cc
   rows/audiences.cc
   rows/cluster_view.cc
   rows/lease_guard.cc
@@ -325,6 +335,6 @@ target_link_libraries(dfs_monitor
   PRIVATE dfs_client dfs_join_token PkgConfig::GNUTLS)
 dfs_part(dfs_monitor cold OPTIONS ${DFS_COLD} SOURCES
   administration.cc archive_requests.cc head_requests.cc maintenance_requests.cc server_requests.cc
-  tls_requests.cc tls/
+  tls_requests.cc tls/ rescue_requests.cc rescue/
   status.cc vault_requests.cc health/ jobs/ mounts/snapshot_gates.cc mounts/whole_moments.cc
   moves/ recovery/ settings/ vault/ cluster/reseating.cc leader/block_audit.cc retrieval)

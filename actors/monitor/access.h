@@ -15,6 +15,7 @@ enum class Access : uint8_t {
   cluster,            // storage nodes, heads and agents among themselves
   cluster_or_admins,  // they, and administrators who look at the same
   nodes,              // storage nodes alone
+  heads,              // heads alone
   heads_or_admins,
   heads_or_users,   // the leader uploads packs
   admins_anywhere,  // also with a ticket for one directory; the handler checks the path

@@ -28,6 +28,7 @@ bool is_entitled(Access access, const Envelope& envelope) {
     case Access::cluster:
     case Access::cluster_or_admins:
       return is_of_cluster(envelope);
+    case Access::heads:
     case Access::heads_or_admins:
     case Access::heads_or_users:
       return is_of_head(envelope);
@@ -81,7 +82,7 @@ Result<void> Authority::judge_anchor(const Requester& who) {
 Result<void> Authority::judge_asker(const Envelope& envelope, const OperationRow& row) {
   if (row.access == Access::everybody) return {};
   if (envelope.header.ticket.empty() && is_entitled(row.access, envelope)) return {};
-  if (row.access == Access::cluster || row.access == Access::nodes) {
+  if (row.access == Access::cluster || row.access == Access::nodes || row.access == Access::heads) {
     return Error{Code::denied,
                  "only storage nodes and heads ask this of each other",
                  {{"reason", reason::kRole}}};

@@ -101,7 +101,9 @@ bool is_late_answer(Type type) {
                                Type::PartUnderWay,    Type::HintList,
                                Type::DaemonSettings,  Type::HeadAlarm,
                                Type::HealthKept,      Type::Trends,
-                               Type::VaultChanged,    SharedSealingKeys::kType};
+                               Type::VaultChanged,    SharedSealingKeys::kType,
+                               ForkFound::kType,      RescueCompared::kType,
+                               RescueNoted::kType};
   return std::ranges::find(kAnswers, type) != std::end(kAnswers);
 }
 
@@ -199,7 +201,11 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
   Replica::Watcher watcher;
   watcher.leading = [this] { lead(); };
   watcher.following = [this] { follow(); };
-  watcher.members_changed = [this] { heads.heads_changed(); };
+  watcher.members_changed = [this] {
+    heads.heads_changed();
+    if (reign->archiving) reign->archiving->members_changed();
+  };
+  watcher.table_lost = [this] { rescuer.table_lost(); };
   watcher.damaged = [this](const std::string& why) { news.tell_damage(why); };
   watcher.failed = settings.failed;
   replica.watch(std::move(watcher));
@@ -244,6 +250,7 @@ void Monitor::State::open() {
     live_settings.begin();
     health.begin();
     trends.begin();
+    rescuer.begin();
     // A founder is ready when there is something to serve.
     if (!head_start.founds() || cluster().exists()) report_ready({});
   });
@@ -339,6 +346,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   setting_requests.stop();
   trials.stop();
   relay.stop();
+  rescuer.stop();
   head_start.stop();
   finder.stop();
   const Error error{Code::stopping, "the monitor is shutting down"};
@@ -371,7 +379,7 @@ void Monitor::State::receive(Envelope& envelope) {
   }
   if (head_start.restorer() != nullptr && !begun) return head_start.restorer()->receive(envelope);
   if (opened && !tell_of_heads(bus, replica, identity.cluster, told_keys, envelope)) return;
-  if (!guard.is_of_own_incarnation(envelope)) return;
+  if (!RescueRequests::tells_fate(type) && !guard.is_of_own_incarnation(envelope)) return;
   if (lock && Lock::is_addressed(envelope)) {
     if (live_settings.holds_back(envelope)) return;
     if (!guard.is_refused_for_old_copy(envelope)) lock->receive(std::move(envelope));
@@ -398,6 +406,7 @@ void Monitor::State::receive(Envelope& envelope) {
 void Monitor::State::applied(const MonitorMachine::Change& change) {
   if (change.command.type == Type::CommitChanges) ++lease_counts.batches;
   if (change.command.type == UseSealingKey::kType) key_ring.refresh();
+  if (change.command.type == NoteRescue::kType && lock) lock->tickets_changed();
   news.applied(change);
   if (serving()) reign->applied(change);
 }

@@ -21,6 +21,7 @@
 #include "actors/monitor/maintenance_requests.h"
 #include "actors/monitor/member_relay.h"
 #include "actors/monitor/monitor.h"
+#include "actors/monitor/rescue_requests.h"
 #include "actors/monitor/retrieval_requests.h"
 #include "actors/monitor/sealing/sealing_change.h"
 #include "actors/monitor/server_requests.h"
@@ -65,7 +66,7 @@ struct Monitor::State : Service {
     return std::tie(questions, files, commits, joined, leases, keys, key_ring, sealing, servers,
                     administration, maintenance, archive, vault, retrievals, census, heads, status,
                     setting_requests, health.gateways, health.caller, health.alarm, health.book,
-                    tls_requests, trials, trends);
+                    tls_requests, trials, trends, rescues);
   }
 
   Bus& bus;
@@ -122,6 +123,8 @@ struct Monitor::State : Service {
   TlsRequests tls_requests{leadership, live_settings, setting_requests, health.gateways};
   LogInTrials trials;
   TrendKeeper trends;
+  rescue::Rescuer rescuer{{leadership, disk, pack_store, machinery_of(settings)}, identity};
+  RescueRequests rescues{leadership, grants, guard, rescuer};
 
   TaskScope scope;  // last: its flows use all of the above
 };

@@ -364,6 +364,14 @@ constexpr OperationRow kRows[] = {
     change<ReadBackup>(Access::admins, kWhileRebuilding),
     change<CheckArchive>(Access::admins, kWhileRebuilding),
 
+    // The rescue of a lost table.
+    question<FindFork, rescue::find_fork>(Access::heads, kSparesLeases),
+    question<CompareRescue, &RescueRequests::compare>(Access::heads, kSparesLeases),
+    change<CommitRescue, rescue::commit_rescue, kSafeDefaultsLevel>(Access::heads, kLeavesDirectories),
+    change<NoteRescue, rescue::note_rescue, kSafeDefaultsLevel>(Access::heads, kLeavesDirectories),
+    change<CallHead>(Access::heads, kAnyHead | kWhileRebuilding),
+    change<RetireHead>(Access::heads, kAnyHead | kWhileRebuilding),
+
     // The vault.
     change<AddVault>(Access::admins),
     change<RemoveVault, remove_vault, kServersLevel>(Access::admins, kLeavesDirectories),

@@ -30,19 +30,40 @@ uint64_t RecoveryGuard::incarnation() const {
   return std::max(identity_.incarnation, head_.cluster.incarnation());
 }
 
-// A head from before a restore must not even answer reads. It steps back from the brokers.
 void RecoveryGuard::heard(const HeadsMark& mark) {
-  if (superseded_ || !mark.restored || mark.incarnation <= incarnation()) return;
+  const bool is_restored = mark.restored && mark.incarnation > incarnation();
+  const bool has_grown = mark.incarnation == incarnation() && head_.replica.is_alone() &&
+                         mark.last_voter > head_.replica.members().last_id &&
+                         head_.replica.leading();
+  if (superseded_ || (!is_restored && !has_grown)) return;
   if (mark.cluster != identity_.cluster || head_.cluster.recovery() == Recovery::rebuild) return;
   if (head_.cluster.map().cluster.empty()) return;  // its first entry may begin a rebuild
   if (!archive::is_proven(key_of_archive(head_.settings.archive.secret), mark)) return;
+  is_restored ? supersede(mark.incarnation) : head_.replica.give_up_table(kWasAlone, 0);
+}
+
+bool RecoveryGuard::is_left_behind_by(const HeadsMark& mark) {
+  heard(mark);
+  return mark.cluster == identity_.cluster && head_.replica.has_given_up();
+}
+
+void RecoveryGuard::retire(uint64_t present) {
+  if (present > incarnation()) {
+    if (!superseded_) supersede(present);
+  } else if (head_.replica.is_alone()) {
+    head_.replica.give_up_table(kWasAlone, 0);
+  }
+}
+
+// A head from before a restore must not even answer reads. It steps back from the brokers.
+void RecoveryGuard::supersede(uint64_t present) {
   superseded_ = true;
   step_back_();
-  head_.bus.log(
-      Level::error,
-      "the cluster was restored without this head; stop it, and empty its directory before it "
-      "joins anew",
-      {{"own_incarnation", incarnation()}, {"incarnation", mark.incarnation}});
+  head_.bus.log(Level::error,
+                "the cluster was restored without this head; when it has rescued its files, stop "
+                "it, and empty its directory before it joins anew",
+                {{"own_incarnation", incarnation()}, {"incarnation", present}});
+  head_.replica.give_up_table("the cluster was restored without it", present);
 }
 
 // The answer gets the incarnation of this head through reply_to().

@@ -22,6 +22,10 @@ class RecoveryGuard {
 
   uint64_t incarnation() const;
   void heard(const HeadsMark& mark);
+  // The same for a mark that was sent to this head. True if its cluster has gone on without it.
+  bool is_left_behind_by(const HeadsMark& mark);
+  // The cluster has removed this head, and has this incarnation now.
+  void retire(uint64_t present);
   bool superseded() const { return superseded_; }  // the cluster was restored without this head
 
   // These answer the request if they do not let it pass.
@@ -34,6 +38,7 @@ class RecoveryGuard {
   Error recovery_refusal() const;
 
  private:
+  void supersede(uint64_t present);
   bool is_refused_as_doubtful(const Envelope& envelope);
 
   const Leadership& head_;

@@ -14,6 +14,7 @@
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/recovery/holdings.h"
+#include "actors/monitor/rescue/operations.h"
 #include "actors/monitor/secrets/key_copies.h"
 #include "actors/monitor/tallies/savings.h"
 #include "actors/replica/laggards.h"
@@ -123,6 +124,8 @@ Result<void> HeadReports::tell_health(Rows& rows, ClusterStatus& status) {
   found += watched;
   DFS_VALUE(const SymptomList of_vault, reign_->vault.add_to(rows, status));
   found += of_vault;
+  DFS_VALUE(const SymptomList of_rescues, rescue::rescue_symptoms(rows, head_.replica.time_ms()));
+  found += of_rescues;
   found += symptoms_of_machines(status);
   found += reign_->jobs.runner().failing();
   note_risks(head_, status, found);

@@ -38,6 +38,16 @@ Task<Result<RestorePhase>> restore_phase(Client& client) {
   co_return state.phase;
 }
 
+// No broker knows a head that has stepped back.
+Task<Result<HeadRetired>> retire_head(Client& client, std::string endpoint, MemberId id,
+                                      RetireHead request) {
+  const Workbench bench = client.workbench();
+  DFS_AWAIT_VALUE(
+      const Answer<RetireHead> answer,
+      bench.calls.call(endpoint, "monitor/" + std::to_string(id), request, {bench.ask_deadline}));
+  co_return answer.message;
+}
+
 Task<Result<bool>> is_listed(Client& client, MemberId id) {
   DFS_AWAIT_VALUE(const HeadList list, ask_monitor(client, ListHeads{}));
   co_return std::ranges::contains(list.heads, id, &HeadStatus::head);

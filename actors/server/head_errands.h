@@ -5,6 +5,7 @@
 
 #include "actors/client/invite.h"
 #include "messages/cluster/backup.h"
+#include "messages/cluster/rescue.h"
 #include "messages/doors/access_keys.h"
 #include "messages/users.h"
 
@@ -28,6 +29,10 @@ Task<Result<FoundedCluster>> prepare_new_cluster(Client& client, std::string s3_
 
 // It starts no restore.
 Task<Result<RestorePhase>> restore_phase(Client& client);
+
+// Asks the head with this id, at the endpoint of its log.
+Task<Result<HeadRetired>> retire_head(Client& client, std::string endpoint, MemberId id,
+                                      RetireHead request);
 
 // Whether the leader lists the head with this id.
 Task<Result<bool>> is_listed(Client& client, MemberId id);

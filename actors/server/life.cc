@@ -84,6 +84,7 @@ void Life::done(Step step, const Result<void>& outcome) {
       return;
     case Step::check_restore:
     case Step::check_listing:
+    case Step::retire_head:
       return;  // the next tick asks again
     default:
       break;
@@ -216,7 +217,7 @@ void Life::follow(const ServerDuty& duty) {
   }
   remember(duty);
   if (head_ != Head::restoring) arrive();
-  if (duty.former_head != 0 && duty.former_head == head_id()) give_up_head(duty);
+  if (duty.former_head != 0 && duty.former_head == head_id()) want(Step::retire_head);
   if (runs_head()) return obey(duty.key_order);
   become_head(duty);
   follow_keys(duty);
@@ -233,19 +234,26 @@ void Life::remember(const ServerDuty& duty) {
   std::ranges::transform(duty.nodes, kept.servers.begin(), broker_beside);
   if (!duty.has_predecessor) kept.new_at.clear();
   listed_head_ = duty.head;
+  incarnation_ = duty.incarnation;
   shape_ = shape_text(duty);
 }
 
-// A head from before a restore may have the last changes, which the archive lacked.
-void Life::give_up_head(const ServerDuty& duty) {
-  const bool is_replaced = files_.identity.incarnation == duty.incarnation;
+// The head first rescues the files that only it has.
+void Life::hear_retirement(const Result<HeadRetired>& answer) {
+  failed_retirements_ = answer ? 0 : failed_retirements_ + 1;
+  if (answer ? answer->rescues : failed_retirements_ < kTriesToRetire) return;
+  give_up_head(!answer || answer->keeps || files_.identity.incarnation != incarnation_);
+}
+
+// A head from before a restore may have further changes than files, which the archive lacked.
+void Life::give_up_head(bool keeps_data) {
   after_stop_.insert(
-      {is_replaced ? Step::delete_head : Step::set_head_aside, Step::delete_head_keys});
+      {keeps_data ? Step::set_head_aside : Step::delete_head, Step::delete_head_keys});
   begin_anew("this server is no head any more; it deletes the keys of the heads");
-  if (is_replaced) return;
-  notices_.push_back({"the cluster was restored without this head; what only it knew is lost",
-                      Level::warn, "the archive may have lacked the last changes",
-                      "check the cluster, and then delete " + home_ + kHeadFolder + ".former"});
+  if (!keeps_data) return;
+  notices_.push_back({"the cluster has gone on without this head", Level::warn,
+                      "the head may have changes that the cluster lacks",
+                      "see dfsctl health, and then delete " + home_ + kHeadFolder + ".former"});
 }
 
 // If the cluster lists a head for this server, an earlier try may have been interrupted.

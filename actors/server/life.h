@@ -12,6 +12,7 @@
 #include "actors/server/boot.h"
 #include "broker/bus.h"
 #include "messages/cluster/backup.h"
+#include "messages/cluster/rescue.h"
 
 namespace dfs::server {
 
@@ -35,6 +36,7 @@ enum class Step : uint8_t {
   install_keys,
   change_keys,
   start_head,
+  retire_head,
   check_restore,
   check_listing,
 };
@@ -51,6 +53,7 @@ class Life {
  public:
   static constexpr int kLooksToBeSure = 3;
   static constexpr int kTicksBetweenHeadTries = 10;
+  static constexpr int kTriesToRetire = 10;  // then a head that does not answer keeps its data
 
   // `files` are those after write_plan().
   Life(BootPlan plan, std::string home, HeadFiles files, bool follows_network);
@@ -65,6 +68,7 @@ class Life {
   void take_token(std::string token) { plan_.token = std::move(token); }
   void hear_restore(RestorePhase phase);
   void hear_listing(bool is_listed);
+  void hear_retirement(const Result<HeadRetired>& answer);
 
   // These may come at any time.
   void tick();  // once a second
@@ -84,6 +88,7 @@ class Life {
   const std::string& broker() const { return plan_.broker; }
   const std::string& token() const { return plan_.token; }
   const HeadKeys& given_keys() const { return given_keys_; }
+  RetireHead retirement() const { return {incarnation_, card_.brokers}; }
   bool founds() const { return state().founding && !files_.has_head; }
   bool runs_head() const { return head_ == Head::running || head_ == Head::restoring; }
   bool follows_network() const { return follows_network_; }
@@ -110,7 +115,7 @@ class Life {
   void on_keys_deleted(const Result<void>& outcome);
   void follow(const ServerDuty& duty);
   void remember(const ServerDuty& duty);
-  void give_up_head(const ServerDuty& duty);
+  void give_up_head(bool keeps_data);
   void become_head(const ServerDuty& duty);
   void follow_keys(const ServerDuty& duty);
   void obey(const KeyOrder& order);
@@ -137,7 +142,9 @@ class Life {
   HeadKeys given_keys_;
   bool changes_keys_ = false;
   MemberId listed_head_ = 0;  // for this server
-  Blob door_key_;             // with which its gateway has started
+  uint64_t incarnation_ = 0;  // of the cluster
+  int failed_retirements_ = 0;
+  Blob door_key_;  // with which its gateway has started
   std::string door_trouble_;
   std::string shape_;
   std::string told_shape_;

@@ -132,6 +132,7 @@ Roles::Done Server::take(Step step) {
     case Step::invite_node:
     case Step::check_restore:
     case Step::check_listing:
+    case Step::retire_head:
       return ask_cluster(step);
     default:
       return change_files(step);
@@ -157,6 +158,11 @@ Roles::Done Server::ask_cluster(Step step) {
                     as_head<RestorePhase>(roles_, own, kErrandLasts, restore_phase));
     DFS_AWAIT(look_at_files());  // a restore gives the head a new identity
     life_.hear_restore(phase);
+  } else if (step == Step::retire_head) {
+    const auto retire = [endpoint = port_beside(life_.broker(), kLogPort),
+                         id = life_.offer().has_head, request = life_.retirement()](
+                            Client& client) { return retire_head(client, endpoint, id, request); };
+    life_.hear_retirement(DFS_AWAIT(as_head<HeadRetired>(roles_, own, kErrandLasts, retire)));
   } else {
     const auto ask = [id = life_.offer().has_head](Client& client) {
       return is_listed(client, id);

@@ -30,7 +30,7 @@ Task<Result<Outcome>> on_shelf(Bus& bus, Disk& disk, std::vector<std::string> di
 
 }  // namespace
 
-ArchiveDesk::ArchiveDesk(Bus& bus, Calls& calls, Disk& disk, const Membership& membership,
+ArchiveDesk::ArchiveDesk(Bus& bus, Calls& calls, Disk& disk, Membership& membership,
                          Directories directories, std::string key, std::string secret)
     : bus_(bus),
       calls_(calls),
@@ -61,6 +61,7 @@ Task<void> ArchiveDesk::recall() {
   }
   saved_ = mark_;
   calls_.know_incarnation(mark_.incarnation);
+  guard_.begin(bus_.now());
   recalled_ = true;
 }
 
@@ -80,6 +81,13 @@ Task<void> ArchiveDesk::run_jobs() {
     const Job job = std::move(jobs_.front());
     jobs_.pop_front();
     Result<Envelope> answer = DFS_AWAIT(use_shelf(job));
+    if (job.reset && answer) {
+      mark_ = saved_ = *job.reset;
+      has_archive_ = false;
+      guard_.release();
+      membership_.join_again("this node has left the timeline of a head from the past", false);
+    }
+    if (job.origin.header.request == 0) continue;
     (void)bus_.reply(answer ? std::move(*answer) : reply_to(job.origin, answer.error()));
   }
 }
@@ -131,6 +139,24 @@ void ArchiveDesk::queue(const Envelope& envelope, Work work, std::optional<Heads
   work_.notify();
 }
 
+void ArchiveDesk::leave_timeline(const Envelope& envelope, ObjectId foreign_below) {
+  if (std::ranges::any_of(jobs_, [](const Job& job) { return job.reset.has_value(); })) return;
+  HeadsMark fresh{mark_.cluster, mark_.incarnation};
+  fresh.foreign_below = std::max(mark_.foreign_below, foreign_below);
+  const auto reset = [fresh](const ArchiveShelf& shelf,
+                             const Envelope& origin) -> Result<Envelope> {
+    for (bool more = true; more;) {
+      DFS_VALUE(const ArchiveFiles page, shelf.list(""));
+      for (const ArchiveFile& file : page.files) DFS_CHECK(shelf.drop({file.name}));
+      more = page.more;
+    }
+    DFS_CHECK(shelf.save_mark(fresh));
+    return reply_to(origin, RescueNoted());
+  };
+  jobs_.push_back({origin_of(envelope), reset, {}, fresh});
+  work_.notify();
+}
+
 void ArchiveDesk::on(const Envelope& envelope, const ListArchive& request) {
   queue(envelope, [request](const ArchiveShelf& shelf, const Envelope& origin) -> Result<Envelope> {
     DFS_VALUE(const ArchiveFiles page, shelf.list(request.after));
@@ -171,10 +197,18 @@ bool ArchiveDesk::shows_secret(const Envelope& request) const {
 }
 
 bool ArchiveDesk::accept(const HeadsMark& mark) {
-  if (mark.cluster != membership_.identity().cluster || !mark.may_follow(mark_)) return false;
+  if (mark.cluster != membership_.identity().cluster || !guard_.admits(mark, mark_, bus_.now()))
+    return false;
+  if (!mark.may_follow(mark_)) {
+    // The only voter has gone further on its own, and is gone without a word.
+    if (mark.has_outgrown(mark_)) leave_timeline({}, 0);
+    return false;
+  }
+  const ObjectId foreign_below = mark_.foreign_below;
   const bool is_new = mark.reign != mark_.reign || mark.incarnation != mark_.incarnation;
   if (is_new || mark.index > mark_.index) mark_ = mark;
   mark_.asks = false;
+  mark_.foreign_below = foreign_below;
   calls_.know_incarnation(mark_.incarnation);
   if (is_new || mark.asks) report();
   return true;
@@ -183,7 +217,7 @@ bool ArchiveDesk::accept(const HeadsMark& mark) {
 void ArchiveDesk::observe(const Envelope& envelope) {
   const Result<HeadsMark> mark = reply_as<HeadsMark>(envelope);
   if (!mark || !recalled_) return;
-  if (!accept(*mark)) return report();
+  if (!accept(*mark)) return mark->lost ? void() : report();
   heard_ = bus_.now();
   work_.notify();
 }

@@ -8,14 +8,16 @@
 
 #include "actors/storage/archive_shelf.h"
 #include "actors/storage/membership.h"
+#include "actors/storage/timeline_guard.h"
+#include "messages/cluster/rescue.h"
 
 namespace dfs::storage {
 
 class ArchiveDesk {
  public:
   using Directories = std::function<std::vector<std::string>()>;  // that can be used now
-  ArchiveDesk(Bus& bus, Calls& calls, Disk& disk, const Membership& membership,
-              Directories directories, std::string key, std::string secret);
+  ArchiveDesk(Bus& bus, Calls& calls, Disk& disk, Membership& membership, Directories directories,
+              std::string key, std::string secret);
 
   void begin();  // when the directories are open
   void stop() { scope_.clear(); }
@@ -24,6 +26,11 @@ class ArchiveDesk {
   bool shows_secret(const Envelope& request) const;
   // Moves the archive out of a directory, between two requests; see ArchiveShelf::vacate().
   void vacate(std::string from, std::string to, std::function<void(Result<void>)> done);
+
+  const HeadsMark& mark() const { return mark_; }
+  bool is_held() const { return guard_.holds(bus_.now()); }
+  // The end of a LeaveTimeline: it forgets the mark and the archive, and answers.
+  void leave_timeline(const Envelope& envelope, ObjectId foreign_below);
 
   void on(const Envelope& envelope, const ListArchive& request);
   void on(const Envelope& envelope, const ReadArchive& request);
@@ -37,6 +44,7 @@ class ArchiveDesk {
     Envelope origin;
     Work work;
     std::optional<HeadsMark> writer;
+    std::optional<HeadsMark> reset = {};  // the job leaves only this mark on the shelf
   };
   struct Removal {
     std::string from;
@@ -57,13 +65,14 @@ class ArchiveDesk {
   Bus& bus_;
   Calls& calls_;
   Disk& disk_;
-  const Membership& membership_;
+  Membership& membership_;
   const Directories directories_;
   const std::string key_;
   const std::string secret_;
   bool recalled_ = false;  // the mark was read from the disk
   HeadsMark mark_;
   HeadsMark saved_;
+  TimelineGuard guard_;
   Instant saved_at_ = {};
   std::optional<Instant> heard_;  // a leader that may follow the mark
   bool has_archive_ = false;

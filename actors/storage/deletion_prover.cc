@@ -58,8 +58,19 @@ std::vector<std::vector<BlockView>> DeletionProver::pieces(std::vector<BlockView
   return pieces;
 }
 
+DeletionProver::Proven DeletionProver::foreign(const std::vector<BlockView>& blocks) {
+  Proven proven{{}, 0, DeletionProof("foreign")};
+  for (const BlockView& block : blocks) {
+    proven.keys.push_back(key_of(block));
+    proven.bytes += block.length;
+  }
+  return proven;
+}
+
 Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView> blocks) {
   using R = Result<Judged>;
+  const std::string judge = judge_ ? judge_() : "monitor";
+  if (judge.empty()) co_return R(Code::busy, "a head rescues files from this node");
   JudgeBlocks request;
   request.node = membership_.identity().node;
   request.proves_moves = true;
@@ -73,7 +84,7 @@ Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView
   CallOptions options;
   options.deadline = kMonitorDeadline;
   DFS_AWAIT_VALUE(Answer<JudgeBlocks> answer,
-                  calls_.ask<JudgeBlocks>("monitor", std::move(request), std::move(options)));
+                  calls_.ask<JudgeBlocks>(judge, std::move(request), std::move(options)));
   const std::vector<BlockVerdict>& verdicts = answer.message.verdicts;
   if (verdicts.size() != blocks.size()) {
     co_return R(Code::malformed, "the monitor judged " + std::to_string(verdicts.size()) +

@@ -10,6 +10,8 @@
 //   moved    The block's object is in another pool. There it is proven like a stray, and every slot
 //            of a band must vouch for its shard. The heads may be wrong about that place: a restore
 //            can have taken them back to a time before the last move.
+//   foreign  A head has written the block in a timeline that has lost, and has rescued its files.
+//            Or such a head has used the number, and a complete holder has other bytes for it.
 //
 // An object may move back into a group, and a write then accepts the block that is still here. So
 // the verdicts stray and moved end when a write or a fill for the block arrives after the question.
@@ -19,6 +21,7 @@
 // knows an older map, or holds other content counts as if it had nothing.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -77,6 +80,9 @@ class DeletionProver {
 
   // Blocks as surplus() and stray() want them: at most kPieceBytes together, or a single one.
   static std::vector<std::vector<BlockView>> pieces(std::vector<BlockView> blocks);
+  // Who may judge: "monitor", or one head. Empty: nobody, now.
+  void ask_only(std::function<std::string()> judge) { judge_ = std::move(judge); }
+  static Proven foreign(const std::vector<BlockView>& blocks);
   // What the monitor says of at most kVerdictsMax blocks. Those it is not certain of are left out.
   Task<Result<Judged>> judge(std::vector<BlockView> blocks);
   // A write arrives for this object; with 0, a fill for the whole group.
@@ -122,6 +128,7 @@ class DeletionProver {
   Calls& calls_;
   Membership& membership_;
   Verifier& verifier_;
+  std::function<std::string()> judge_;
   std::vector<std::weak_ptr<Untouched>> questions_;
   std::map<GroupId, Epoch> epochs_;  // of the last map
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/storage/deletion_prover.h"
 #include "actors/storage/filler_flight.h"
 
 namespace dfs::storage {
@@ -310,6 +311,9 @@ Task<Result<uint64_t>> Filler::compare_lists(Fill& fill, size_t source) {
         continue;
       }
       if (fill.unreadable.contains(key)) continue;
+      const bool may_be_foreign = foreign_below_ && block.object < foreign_below_();
+      if (may_be_foreign && !block.bad && fill.request.sources[source].complete)
+        DFS_AWAIT_OK(remove_if_foreign(block));
       ++missing;
       while (!has_room_for(Flight::cost(block.length))) DFS_AWAIT(landed_.wait());
       if (fill.failure) co_return *fill.failure;
@@ -322,6 +326,18 @@ Task<Result<uint64_t>> Filler::compare_lists(Fill& fill, size_t source) {
   }
   if (fill.progress.blocks_done == 0) fill.progress.blocks_same = same;
   co_return missing;
+}
+
+// A complete holder has the bytes that the cluster means by this number.
+Task<Result<void>> Filler::remove_if_foreign(BlockView wanted) {
+  DFS_CO_VALUE(const auto own, store_.find({wanted.object, wanted.index, wanted.group}));
+  if (!own || (own->length == wanted.length && own->crc32c == wanted.crc32c))
+    co_return Result<void>();
+  const DeletionProver::Proven proven = DeletionProver::foreign({wanted});
+  Completion<Result<void>> completion;
+  store_.remove(proven.keys, proven.proof, completion.fire());
+  Result<void> removed = co_await completion;
+  co_return removed;
 }
 
 Task<Result<ListBlocksReply>> Filler::list(FillSource source, ListBlocks request) {

@@ -50,6 +50,8 @@ class Filler {
   // fill would find it. More than kOfferedMax at once are refused; whoever offered asks again.
   static constexpr size_t kOfferedMax = 2;
   void offered(const std::string& by, const BlockView& block);
+  // Tells the number below which a lost timeline may have left blocks here (LeaveTimeline).
+  void distrust_below(std::function<ObjectId()> limit) { foreign_below_ = std::move(limit); }
   void map_changed() { room_.map_changed(); }
   void stop();  // gives all fills up
 
@@ -103,6 +105,7 @@ class Filler {
   Task<Result<DigestList>> digest_of(Fill& fill, FillSource source, GroupId group);
   Task<Result<uint64_t>> compare(Fill& fill, size_t source);
   Task<Result<uint64_t>> compare_lists(Fill& fill, size_t source);
+  Task<Result<void>> remove_if_foreign(BlockView wanted);
   Task<Result<ListBlocksReply>> list(FillSource source, ListBlocks request);
   Task<void> pull(Fill& fill, BlockView block, size_t lister);
   Task<void> take_offered(BlockView block, FillSource source);
@@ -135,6 +138,7 @@ class Filler {
   Calls& calls_;
   Volumes& store_;
   Membership& membership_;
+  std::function<ObjectId()> foreign_below_;
   Pacer& pacer_;
   const FillSettings settings_;
   const Removing removing_;

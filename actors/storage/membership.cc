@@ -285,7 +285,8 @@ void Membership::beat() {
   heartbeat.boot = boot_;
   heartbeat.sequence = ++sequence_;
   heartbeat.epoch = epoch();
-  bus_.publish(kHeartbeatTopic + bus_.address(), envelope_of(heartbeat));
+  if (!is_held_ || !is_held_())
+    bus_.publish(kHeartbeatTopic + bus_.address(), envelope_of(heartbeat));
   heartbeat_timer_ = bus_.after(heartbeat_period_, [this] { beat(); });
 }
 

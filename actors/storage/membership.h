@@ -50,6 +50,9 @@ class Membership {
   // Joins through the brokers, for as long as it takes, and again whenever the map does not show
   // this node as it is.
   void join();
+  void join_again(const std::string& why, bool is_unknown);
+  // While `is_held` says so, the node sends no heartbeat (timeline_guard.h).
+  void hold_by(std::function<bool()> is_held) { is_held_ = std::move(is_held); }
   void observe(const std::string& topic, const Envelope& envelope);
 
   const Identity& identity() const { return directories_.identity; }
@@ -101,7 +104,6 @@ class Membership {
  private:
   Task<void> open_directories(std::function<void(Result<void>)> done);
   Task<void> keep_joining();
-  void join_again(const std::string& why, bool is_unknown);
   bool is_forgotten(const Error& error) const;
   void say_not_joined(const Error& error, bool forgotten);
   Task<void> look_for_token();
@@ -122,6 +124,7 @@ class Membership {
   std::string token_;  // as it was read last
   const Vitals vitals_;
   const std::function<void()> joined_callback_;
+  std::function<bool()> is_held_;
   OpenDirectories directories_;
   uint64_t boot_ = 0;
   uint64_t sequence_ = 0;

@@ -225,6 +225,20 @@ Task<Result<void>> Reclaimer::free_dead(std::vector<BlockView> blocks) {
   co_return Result<void>();
 }
 
+void Reclaimer::remove_foreign(std::vector<DeadObject> objects,
+                               std::function<void(Result<void>)> done) {
+  scope_.spawn(free_foreign(std::move(objects), std::move(done)));
+}
+
+Task<void> Reclaimer::free_foreign(std::vector<DeadObject> objects,
+                                   std::function<void(Result<void>)> done) {
+  done(DFS_AWAIT(look_at_objects(std::move(objects), &Reclaimer::remove_as_foreign)));
+}
+
+Task<Result<void>> Reclaimer::remove_as_foreign(std::vector<BlockView> blocks) {
+  return remove(DeletionProver::foreign(blocks));
+}
+
 void Reclaimer::queue_leftovers(const DeletionProver::Judged& judged) {
   std::map<ObjectId, std::set<GroupId>> places;
   const auto add = [&places](const std::vector<BlockView>& blocks) {

@@ -42,6 +42,8 @@ class Reclaimer {
   // Looks at once at the blocks of objects that died, and answers how many were freed. Blocks of
   // objects that have moved need a proof, which takes time. They go after the answer.
   void on(const Envelope& request, const FreeBlocks& wanted);
+  // Removes the blocks of these objects, which a lost timeline has written, and then calls `done`.
+  void remove_foreign(std::vector<DeadObject> objects, std::function<void(Result<void>)> done);
   void stop();
 
   // Copies of the group are being removed: whoever lists it now may see them.
@@ -83,6 +85,8 @@ class Reclaimer {
   Task<void> free(Envelope asked, std::vector<DeadObject> objects);
   Task<Result<void>> look_at_objects(std::vector<DeadObject> objects, Look look);
   Task<Result<void>> free_dead(std::vector<BlockView> blocks);
+  Task<void> free_foreign(std::vector<DeadObject> objects, std::function<void(Result<void>)> done);
+  Task<Result<void>> remove_as_foreign(std::vector<BlockView> blocks);
   void queue_leftovers(const DeletionProver::Judged& judged);
   Task<void> free_leftovers();
   Task<Result<void>> free_moved(std::vector<BlockView> blocks);

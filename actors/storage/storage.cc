@@ -67,6 +67,14 @@ bool is_for_anybody(Type type) {
          type == Type::Ping || type == ProbeDisk::kType;
 }
 
+// What the living cluster must not get from a node that is held (timeline_guard.h).
+bool is_about_blocks(Type type) {
+  constexpr Type kTypes[] = {Type::WriteBlock, Type::ReadBlock,   Type::ListBlocks,
+                             Type::GetDigests, Type::CheckCopies, Type::ReadHints,
+                             Type::FillGroup,  Type::FreeBlocks};
+  return std::ranges::contains(kTypes, type);
+}
+
 bool is_of_archive(Type type) {
   return type >= Type::ListArchive && type <= Type::DropArchive;
 }
@@ -162,6 +170,9 @@ struct Storage::State {
                    s.server.joined ? s.random_bytes(kProbeBytesMax) : "") {
     calls.set_pass([this] { return membership.pass(); });
     store.place_by([this](GroupId group) { return membership.class_of(group); });
+    membership.hold_by([this] { return archive.is_held(); });
+    prover.ask_only([this] { return archive.is_held() ? std::string() : own_head(); });
+    filler.distrust_below([this] { return archive.mark().foreign_below; });
     // Old writes end first: who asks from here on is told that this node knows the map.
     membership.on_map([this] { uploads.map_changed(); });
     membership.on_map([this] { prover.map_changed(); });
@@ -171,6 +182,12 @@ struct Storage::State {
   }
 
   ~State() { bus.cancel(stop_timer); }
+
+  // While one head alone decides, another leader can only be of another timeline.
+  std::string own_head() const {
+    const MemberId only = archive.mark().only_voter;
+    return only == 0 ? "monitor" : "monitor/" + std::to_string(only);
+  }
 
   // Only the map tells which directories a block may go to.
   Result<void> admit(GroupId group, Epoch epoch) {
@@ -358,6 +375,19 @@ struct Storage::State {
 
   void on(const Envelope& request, const FreeBlocks& wanted) { reclaimer.on(request, wanted); }
 
+  void on(const Envelope& request, const LeaveTimeline& wanted) {
+    if (wanted.head != archive.mark().only_voter || is_stopping)
+      return refuse(request, {is_stopping ? Code::stopping : Code::conflict,
+                              "this node does not follow that head"});
+    if (!archive.is_held())
+      return refuse(request, {Code::busy, "this node has not heard of the loss"});
+    if (wanted.is_last) return archive.leave_timeline(request, wanted.foreign_below);
+    reclaimer.remove_foreign(
+        wanted.objects, [this, origin = origin_of(request)](Result<void> done) {
+          (void)bus.reply(done ? reply_to(origin, RescueNoted()) : reply_to(origin, done.error()));
+        });
+  }
+
   void on(const Envelope& request, const ControlScrub& wanted) {
     ScrubStatus status = scrubber.control(wanted.action);
     status.node = membership.identity().node;
@@ -388,6 +418,11 @@ struct Storage::State {
     if (const std::string& to = envelope.header.to; is_another_node(to)) {
       return refuse(envelope, {Code::unavailable, to + " is gone: another node has its endpoint"});
     }
+    if (archive.is_held() && is_about_blocks(envelope.header.type) &&
+        (envelope.header.type != Type::ReadBlock || envelope.header.from != own_head())) {
+      return refuse(envelope,
+                    {Code::unavailable, "a head rescues files from this node; ask another"});
+    }
     if (!is_for_anybody(envelope.header.type) && !archive.shows_secret(envelope)) {
       if (is_reply(envelope.header.type)) return;  // a late one is no attempt to get in
       const Result<void> allowed = grant_checker.check_inside(envelope);
@@ -398,7 +433,7 @@ struct Storage::State {
             ? dispatch<ListArchive, ReadArchive, WriteArchive, DropArchive>(archive, envelope)
             : dispatch<WriteBlock, ReadBlock, AbortBlock, ListBlocks, GetDigests, CheckCopies,
                        ReadHints, FillGroup, ControlScrub, ControlDisk, FreeBlocks, ExamineMachine,
-                       ProbeDisk, Ping>(*this, envelope);
+                       ProbeDisk, LeaveTimeline, Ping>(*this, envelope);
     if (!handled) refuse(envelope, handled.error());
   }
 

@@ -78,14 +78,17 @@ DaemonOptions ServerProcess::options_with(const ClusterCard& card) const {
 }
 
 ServerHooks ServerProcess::hooks() {
-  if (!plan_.follows_network) return {};
+  const auto found_heads = [this](const std::vector<std::string>& brokers) {
+    report([brokers](server::Life& life) { life.find_heads(brokers); });
+  };
+  if (!plan_.follows_network) return {.found_heads = found_heads};
   const auto reached_at = [this](const std::string& broker) {
     for (const server::InterfaceAddress& own : look_at_network().addresses) {
       if (broker_at(plan_.options, own.host) != broker) continue;
       report([own](server::Life& life) { life.hear_reached_at({own.host, own.interface}); });
     }
   };
-  return {std::bind_front(aliases_of, plan_.options), reached_at};
+  return {std::bind_front(aliases_of, plan_.options), reached_at, found_heads};
 }
 
 ServerProcess::Done ServerProcess::start_head(ClusterCard card, bool founds) {

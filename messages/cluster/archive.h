@@ -43,6 +43,19 @@ struct HeadsMark {
   Blob proof = {};         // only heads can make it
   bool asks = false;       // the leader waits for a report; the proof leaves this out
   Blob other_proofs = {};  // by the other sealing keys, for a head that has missed a change
+  // The proof leaves these out too (actors/monitor/rescue.md).
+  MemberId last_voter = 0;     // the highest number among the voters
+  MemberId only_voter = 0;     // the leader, if no other head votes
+  MemberId next_voter = 0;     // then: the lowest number that a further voter can have
+  bool lost = false;           // no leader sends it: that only voter rescues its files
+  ObjectId foreign_below = 0;  // a node notes this for itself; see LeaveTimeline
+  // The other mark is of an only voter, and this leader comes from a later time of the cluster.
+  // If that head still leads, it is a copy from the past.
+  bool has_outgrown(const HeadsMark& known) const {
+    if (known.only_voter == 0 || reign == known.reign) return false;
+    if (incarnation != known.incarnation) return incarnation > known.incarnation;
+    return last_voter >= known.next_voter;
+  }
   // A leader has all entries of the leaders before it, so it begins behind them.
   bool may_follow(const HeadsMark& known) const {
     if (incarnation != known.incarnation) return incarnation > known.incarnation;
@@ -54,8 +67,9 @@ struct HeadsMark {
       return "a field is long";
     return incarnation >= kIncarnationsMax ? "the incarnation is above 4095" : nullptr;
   }
+  static constexpr size_t kFieldsWrittenAlways = 9;
   DFS_MESSAGE(HeadsMark, cluster, incarnation, reign, since, index, restored, proof, asks,
-              other_proofs)
+              other_proofs, last_voter, only_voter, next_voter, lost, foreign_below)
 };
 
 // A node tells what it remembers: to a new leader, to one that is behind, and while it hears none.

@@ -34,6 +34,7 @@
 #include "messages/cluster/moves.h"
 #include "messages/cluster/passes.h"
 #include "messages/cluster/probes.h"
+#include "messages/cluster/rescue.h"
 #include "messages/cluster/sealing.h"
 #include "messages/cluster/servers.h"
 #include "messages/cluster/space.h"

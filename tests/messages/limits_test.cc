@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "messages/cluster/maintenance.h"
+#include "messages/cluster/rescue.h"
 #include "messages/cluster/vault_restore.h"
 #include "tests/messages/reason.h"
 
@@ -527,6 +528,24 @@ TEST_SUITE("messages") {
     CHECK(RestoreFromVault{.missing = true, .overwrite = true}.invalid() != nullptr);
     check(kFetchedObjectsMax,
           [](Text text) { return FetchObjects{std::vector<ObjectId>(text.size())}; });
+  }
+
+  TEST_CASE("the lists of a rescue") {
+    const auto check = []<class M, class Item>(std::vector<Item> M::*list, size_t most) {
+      M message;
+      (message.*list).resize(most);
+      CHECK(message.invalid() == nullptr);
+      (message.*list).emplace_back();
+      CHECK(message.invalid() != nullptr);
+    };
+    check(&FindFork::milestones, kRescueBatchMax);
+    check(&CompareRescue::files, kRescueBatchMax);
+    check(&CompareRescue::objects, kRescueBatchMax);
+    check(&CompareRescue::grants, kRescueBatchMax);
+    check(&NoteRescue::missed_paths, kMissedNamesMax);
+    check(&LeaveTimeline::objects, kRescueBatchMax);
+    check(&CallHead::brokers, kRescueBatchMax);
+    check(&RetireHead::brokers, kRescueBatchMax);
   }
 
   TEST_CASE("a block id prints as object in hex and index") {

@@ -5,9 +5,10 @@ import shutil
 import subprocess
 
 from loop_disk import LoopDisk
-from marks import mostly_waits
+from marks import mostly_waits, shows
 from server_farm import Farm, welcome_of
-from support import MIB, Skipped, check, test, wait_until
+from server_keys import restore_as_the_manual_says
+from support import MIB, Skipped, check, check_equal, make_bytes, test, wait_until
 
 
 def gather(client, servers):
@@ -72,3 +73,87 @@ def a_head_from_an_old_copy_catches_up_and_carries_the_majority(t):
     client.ctl("node", "maintain", "3", "--wait", "90s")
     servers[2].stop()
     client.ctl("--timeout", "90s", "mkdir", "/later/after")
+
+
+def wait_for_rescue(host, files):
+    """`files` has the content of each path below /lost+found."""
+    for path, content in files.items():
+        wait_until(lambda path=path: host.begin("dfsctl", "stat", f"/lost+found/{path}").wait() == 0,
+                   f"the rescue of {path}", 120)
+        host.check_file(f"/lost+found/{path}", content)
+
+
+def codes_of_findings(host):
+    return {finding["code"] for finding in (host.status() or {}).get("findings", [])}
+
+
+@test
+@mostly_waits
+@shows("deploy/manual/operate/machines.md")
+def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_files(t):
+    farm = Farm(t, "client", "a", "b", "c")
+    client, first, *others = farm.hosts
+    client.connect(welcome_of(first.start().out))
+    password = first.file("word", b"a long enough password")
+    for name in ("ann", "bob"):
+        client.ctl("user", "add", name, "--password-file", password)
+    client.ctl("mkdir", "/work")
+    client.ctl("chmod", "777", "/work")
+    first.stop()
+    subprocess.run(["cp", "-a", "--sparse=always", first.data, t.path("old")], check=True)
+    first.start()
+    for server in others:
+        server.start("--join", client.invite())
+    client.wait_healthy(3, 3)
+    first.stop()
+    later = make_bytes(3 * MIB, 1)
+    client.ctl("--timeout", "60s", "put", client.file("later", later), "/work/large")
+
+    shutil.rmtree(first.data)
+    os.rename(t.path("old"), first.data)
+    farm.network.part(["a"], ["client", "b", "c"])
+    first.start()
+    ann, bob = (("--ticket-dir", t.path(name)) for name in ("ann", "bob"))
+    first.ctl(*ann, "login", "ann", "--password-file", password)
+    files = {"large": make_bytes(3 * MIB, 2), "small": b"small", "packed": make_bytes(20_000, 3)}
+    for name, content in files.items():
+        first.ctl(*ann, "put", first.file(name, content), f"/work/{name}")
+    farm.network.heal()
+
+    wait_for_rescue(client, {f"ann/work/{name}": content for name, content in files.items()})
+    client.wait_healthy(3, 3)
+    check({"table-differed", "files-rescued"} <= codes_of_findings(client), "no findings")
+    client.ctl("head", "transfer", "1")
+    check_equal(client.ctl("ls", "/work").out.split(), ["large"], "the names")
+    client.check_file("/work/large", later)
+    client.ctl("fsck")
+    client.ctl(*ann, "login", "ann", "--password-file", password)
+    check_equal(client.ctl(*ann, "cat", "/lost+found/ann/work/small").out, "small", "for its owner")
+    client.ctl(*bob, "login", "bob", "--password-file", password)
+    check(client.begin("dfsctl", *bob, "cat", "/lost+found/ann/work/small").wait() != 0, "for bob")
+
+
+@test
+@mostly_waits
+def former_heads_bring_the_files_that_they_have_taken_beside_a_restore(t):
+    farm = Farm(t, "a", "b", "c")
+    first, second, third = farm.hosts
+    welcome = welcome_of(first.start().out)
+    for server in (second, third):
+        server.start("--join", welcome["invitation"])
+    first.wait_healthy(3, 3)
+    second.connect(welcome)
+    first.ctl("cluster", "save-keys", t.path("zdfs.keys"))
+    first.wait_archived()
+    first.stop()
+    farm.network.part(["a"], ["b", "c"])
+    files = {"large": make_bytes(3 * MIB, 1), "small": b"small"}
+    for name, content in files.items():
+        second.ctl("--timeout", "60s", "put", second.file(name, content), f"/{name}")
+    restore_as_the_manual_says(first, t.path("zdfs.keys"), welcome, nodes=1, wanted=8)
+    farm.network.heal()
+    wait_for_rescue(first, {f"admin/{name}": content for name, content in files.items()})
+    for server in (second, third):
+        server.says("no head any more")
+    check_equal(first.ctl("ls", "/lost+found/admin").out.split(), sorted(files), "each file once")
+    wait_until(lambda: "files-rescued" in codes_of_findings(first), "the finding")

@@ -147,7 +147,10 @@ struct UsersRow {
   uint32_t revocations = 0;
   bool sign_up = false;
   uint32_t groups = 0;
-  DFS_FIELDS(cluster, version, key, next_uid, users, admins, revocations, sign_up, groups)
+  uint64_t version_lead = 0;  // so much higher is the version that others hear (monitor/rescue.md)
+  uint64_t told_version() const { return version + version_lead; }
+  DFS_FIELDS(cluster, version, key, next_uid, users, admins, revocations, sign_up, groups,
+             version_lead)
 };
 
 // Numbers of locks, fences, events and versions are those of the log entries, and so much more:

@@ -63,7 +63,7 @@ Result<TicketKeys> ticket_keys(Rows& rows) {
   if (!all) return all.error();
   TicketKeys told;
   told.cluster = all->cluster;
-  told.version = all->version;
+  told.version = all->told_version();
   const std::string keys_from(1, keys::kTicketKey);
   DFS_CHECK(rows.scan(keys_from, after_prefix(keys_from), [&](auto key, auto value) {
     const auto row = decode<KeyRow>(value);

@@ -26,8 +26,9 @@ namespace dfs {
 
 // For a head that is a part of a server. The monitor calls them on its thread.
 struct ServerHooks {
-  std::function<std::vector<std::string>()> aliases = {};   // see ClusterCard
-  std::function<void(const std::string&)> reached_at = {};  // see DescribeCluster
+  std::function<std::vector<std::string>()> aliases = {};                 // see ClusterCard
+  std::function<void(const std::string&)> reached_at = {};                // see DescribeCluster
+  std::function<void(const std::vector<std::string>&)> found_heads = {};  // see CallHead
 };
 
 class SettingCatalog;  // settings/catalog.h

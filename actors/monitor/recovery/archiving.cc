@@ -2,6 +2,8 @@
 
 #include "actors/archive/marks.h"
 #include "actors/monitor/rows/commands.h"
+#include "actors/server/ports.h"
+#include "messages/cluster/rescue.h"
 
 namespace dfs {
 
@@ -10,6 +12,7 @@ namespace {
 constexpr Duration kMarkPeriod = std::chrono::milliseconds(500);
 constexpr Duration kAskPeriod = std::chrono::milliseconds(50);
 constexpr Duration kNodesAwaited = std::chrono::seconds(2);
+constexpr Duration kCallPeriod = std::chrono::seconds(2);
 constexpr Duration kProposePause = std::chrono::milliseconds(400);
 
 }  // namespace
@@ -32,8 +35,44 @@ Archiving::Archiving(World world)
 HeadsMark Archiving::mark() const {
   const uint64_t incarnation = world_.cluster.incarnation();
   const bool restored = incarnation != 0 && incarnation == world_.identity.incarnation;
-  return archive::proven(tools_.key(), {tools_.cluster, incarnation, reign_, since_,
-                                        world_.replica.applied(), restored});
+  HeadsMark mark{tools_.cluster, incarnation, reign_, since_, world_.replica.applied(), restored};
+  const ChangeMembers& heads = world_.replica.members();
+  MemberId next_voter = heads.last_id + 1;
+  size_t voters = 0;
+  for (const Member& head : heads.members) {
+    if (head.standing == Standing::learner) {
+      next_voter = std::min(next_voter, head.id);
+    } else {
+      ++voters;
+      mark.last_voter = std::max(mark.last_voter, head.id);
+    }
+  }
+  if (voters == 1)
+    std::tie(mark.only_voter, mark.next_voter) = std::pair(mark.last_voter, next_voter);
+  return archive::proven(tools_.key(), std::move(mark));
+}
+
+// A node must know that this head is no longer alone before another one leads.
+void Archiving::members_changed() {
+  if (timer_ == 0) return;
+  world_.bus.cancel(timer_);
+  publish_mark();
+}
+
+// A machine from the past may run a head that the cluster has removed. No member speaks to it.
+void Archiving::call_absent_servers() {
+  const ChangeMembers& heads = world_.replica.members();
+  if (world_.bus.now() < calls_again_ || heads.last_id == 1) return;
+  calls_again_ = world_.bus.now() + kCallPeriod;
+  CallHead call{mark()};
+  for (const Member& head : heads.members) call.brokers.push_back(head.broker);
+  for (const NodeView& node : world_.cluster.map().nodes) {
+    if (node.state == NodeState::up || !world_.cluster.may_be_head(node.node)) continue;
+    const std::string broker =
+        server::broker_beside(node.endpoint.substr(0, node.endpoint.find('#')));
+    if (broker.empty() || std::ranges::contains(call.brokers, broker)) continue;
+    (void)world_.bus.send(broker, envelope_of(call, "monitor-replica"));
+  }
 }
 
 // During a rebuild the nodes keep the marks of the lost heads, so that this head can go past them.
@@ -44,6 +83,7 @@ void Archiving::publish_mark() {
   HeadsMark told = mark();
   told.asks = awaits_nodes();
   world_.bus.publish(kHeadsMarkTopic, envelope_of(told));
+  call_absent_servers();
 }
 
 void Archiving::begin_work() {
@@ -80,7 +120,10 @@ void Archiving::on(const NodeReport& report) {
     if (is_ahead) propose(RaiseIncarnation{known});
     return;
   }
-  if (recovery == Recovery::outdated || mark().may_follow(report.mark)) return;
+  const HeadsMark own = mark();
+  if (recovery == Recovery::outdated || own.may_follow(report.mark) ||
+      own.has_outgrown(report.mark))
+    return;
   if (!archive::is_proven(tools_.key(), report.mark) || report.mark.cluster != tools_.cluster)
     return;
   // A leader that was deposed gets here too. It cannot commit the command.

@@ -35,6 +35,7 @@ class Archiving {
 
   void begin_work();  // when the cluster takes changes
   void on(const NodeReport& report);
+  void members_changed();
   bool is_outdated() const { return behind_ || world_.cluster.recovery() == Recovery::outdated; }
   // After a start, the leader waits a moment for the word of a node.
   bool awaits_nodes() const { return world_.bus.now() < awaits_until_; }
@@ -53,6 +54,7 @@ class Archiving {
  private:
   HeadsMark mark() const;
   void publish_mark();
+  void call_absent_servers();
   template <Message M>
   void propose(const M& command);
 
@@ -62,6 +64,7 @@ class Archiving {
   const LogIndex since_;
   Instant awaits_until_ = Instant::min();
   Instant proposes_again_ = Instant::min();
+  Instant calls_again_ = Instant::min();
   bool behind_ = false;
   std::set<NodeId> holders_;
   Bus::TimerId timer_ = 0;

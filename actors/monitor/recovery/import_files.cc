@@ -2,6 +2,7 @@
 
 #include "actors/monitor/content/forwarders.h"
 #include "actors/monitor/content/slice_tree.h"
+#include "actors/monitor/recovery/lost_and_found.h"
 #include "actors/monitor/recovery/operations.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/crypto/customer_key.h"
@@ -10,8 +11,6 @@
 namespace dfs {
 
 namespace {
-
-constexpr size_t kSpareBytes = 16;  // of a name, for what makes it different from another
 
 // The entry `name` of a directory, which is made if it is not there; nothing when it is a file.
 Result<std::optional<Ino>> directory_in(VersionedRows& rows, Ino parent, const std::string& name,
@@ -31,6 +30,7 @@ struct Spot {
   Ino parent = 0;
   std::string name;
   std::string path;
+  bool is_shared = false;  // users may reach into the directory, so only the mode protects the file
 };
 
 // Where the path can be had: no file is in its way and nothing has its name. The directories above
@@ -53,32 +53,19 @@ Result<std::optional<Spot>> spot_at(VersionedRows& rows, const std::string& path
   return std::optional<Spot>(std::move(spot));
 }
 
-// A character of several bytes is cut off whole.
 Result<Spot> lost_spot(VersionedRows& rows, const FoundFile& found, Recovery recovery) {
   // A restored cluster has users, and it may have a file of that name.
-  const uint32_t mode = recovery == Recovery::restore ? 0700 : 0755;
+  const bool is_shared = recovery == Recovery::restore && rows.level() >= kSafeDefaultsLevel;
+  const uint32_t mode = is_shared ? kLostAndFoundMode : recovery == Recovery::restore ? 0700 : 0755;
   std::string above = kLostAndFound;
   DFS_VALUE(std::optional<Ino> directory, directory_in(rows, kRootIno, above.substr(1), mode));
   for (int i = 2; !directory; ++i) {
     above = kLostAndFound + ("." + std::to_string(i));
     DFS_VALUE(directory, directory_in(rows, kRootIno, above.substr(1), mode));
   }
-  Spot spot{*directory, found.lost_name(), ""};
-  if (spot.name.size() > kNameBytesMax - kSpareBytes) {
-    size_t end = kNameBytesMax - kSpareBytes;
-    while ((static_cast<unsigned char>(spot.name[end]) & 0xc0) == 0x80) --end;
-    spot.name.resize(end);
-  }
   // Somebody may have had a file of that very name there.
-  const std::string plain = spot.name;
-  for (int i = 2;; ++i) {
-    auto entry = rows.get<EntryRow>(keys::entry(spot.parent, spot.name));
-    if (!entry) return entry.error();
-    if (!*entry) break;
-    spot.name = plain + "." + std::to_string(i);
-  }
-  spot.path = above + "/" + spot.name;
-  return spot;
+  DFS_VALUE(const Place place, find_free_name(rows, *directory, found.lost_name()));
+  return Spot{*directory, place.name, above + "/" + place.name, is_shared};
 }
 
 // The bytes of a found file.
@@ -144,7 +131,7 @@ Result<void> add_file_at(VersionedRows& rows, const FoundFile& found, const Spot
   const bool is_sealed = found.seal.changes_bytes();
   InodeRow inode;
   inode.type = FileType::file;
-  inode.mode = found.mode;
+  inode.mode = spot.is_shared ? found.mode & 0700 : found.mode;
   inode.size = bytes.slice.end();
   inode.crc32c = is_sealed ? 0 : found.crc32c;
   inode.crc32c_unknown = is_sealed || found.file_offset != 0;

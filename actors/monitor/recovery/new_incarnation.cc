@@ -45,6 +45,9 @@ Result<Identity> begin_incarnation(NewIncarnation next, Replay& replay, Disk& di
   DFS_CHECK(impose(lock::RenumberUsers{left_out(), next.number - next.restored, next.cluster}));
   if (next.go_on) DFS_CHECK(next.go_on(impose));
   DFS_CHECK(impose(members));
+  Batch trusted;
+  trusted.erase(std::string(kGivenUpKey));
+  DFS_CHECK(replay.table().write(trusted));
   DFS_CHECK(replay.table().flush());
   DFS_CHECK(
       begin_log(disk, {settings.directory, settings.segment_bytes, next.salt}, replay.applied()));

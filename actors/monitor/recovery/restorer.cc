@@ -7,6 +7,8 @@
 #include "actors/archive/pool.h"
 #include "actors/monitor/recovery/archiving.h"
 #include "actors/monitor/recovery/new_incarnation.h"
+#include "actors/replica/log/log_store.h"
+#include "actors/replica/lost_tables.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/saved_keys.h"
 #include "messages/reasons.h"
@@ -41,7 +43,22 @@ Result<ClusterView> view_of(Table& table) {
 
 Result<archive::Lineage> lineage_of(Table& table) {
   DFS_VALUE(const ClusterView cluster, view_of(table));
-  return archive::Lineage{cluster.incarnation(), cluster.recovery() == Recovery::outdated};
+  DFS_VALUE(const auto given_up, table.get(kGivenUpKey));
+  return archive::Lineage{cluster.incarnation(),
+                          cluster.recovery() == Recovery::outdated || given_up};
+}
+
+// An old copy may have taken changes before a node told it better. They are rescued afterwards.
+Result<void> set_old_copy_aside(Disk& disk, Table& table, const ReplicaSettings& settings) {
+  const Result<ClusterView> cluster = view_of(table);
+  if (!cluster || table.damage() || cluster->recovery() != Recovery::outdated) return {};
+  DFS_VALUE(const auto given_up, table.get(kGivenUpKey));
+  DFS_VALUE(const auto identity, load_identity(disk, settings.directory));
+  if (given_up || !identity) return {};
+  const auto log = LogStore::open(disk, {settings.directory, settings.segment_bytes});
+  const TableLoss loss{"it ran on an old copy of its data", true, cluster->incarnation() + 1,
+                       identity->member};
+  return set_table_aside(disk, table, log ? log->get() : nullptr, settings.directory, loss);
 }
 
 std::string names_of(const std::vector<NodeId>& nodes) {
@@ -138,6 +155,10 @@ Task<Result<std::optional<Identity>>> Restorer::attempt(RestoreHeads request) {
   };
   DFS_AWAIT_VALUE(const std::string word, archive::on_pool(bus_, mark));
   if (!same_secret(request.confirm, word)) DFS_CO_CHECK(check_keys_are_new());
+  const auto set_aside = [&disk = tools_.disk, table, replica = machinery.replica] {
+    return set_old_copy_aside(disk, *table, replica);
+  };
+  DFS_AWAIT_OK(archive::on_pool(bus_, set_aside));
   DFS_AWAIT_VALUE(const archive::Recovered loaded, recoverer.load());
   tell(loaded);
   DFS_AWAIT_VALUE(const ClusterView cluster,

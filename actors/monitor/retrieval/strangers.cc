@@ -9,8 +9,6 @@
 
 namespace dfs::retrieval {
 
-namespace {
-
 Result<IdHolder> holder_of(Rows& rows, bool is_group, uint32_t id) {
   IdHolder holder{is_group, id};
   if (is_group) {
@@ -27,6 +25,13 @@ Result<IdHolder> holder_of(Rows& rows, bool is_group, uint32_t id) {
   if (user && user->uid == id) holder.created_ms = user->created_ms;
   return holder;
 }
+
+bool is_same_holder(const IdHolder& former, const IdHolder& now) {
+  return (!now.name.empty() && now.name == former.name) ||
+         (now.created_ms != 0 && now.created_ms == former.created_ms);
+}
+
+namespace {
 
 bool has_id(const std::set<uint32_t>& ids, const std::string& number) {
   const std::optional<uint32_t> id = id_as_name({PrincipalKind::account, number});
@@ -52,9 +57,7 @@ Result<std::vector<IdHolder>> id_holders(Table& point) {
 // The users come first, and each one's number is also that of a private group.
 Result<void> Strangers::judge(Rows& present, const IdHolder& former) {
   DFS_VALUE(const IdHolder now, holder_of(present, former.is_group, former.id));
-  const bool is_same = (!now.name.empty() && now.name == former.name) ||
-                       (now.created_ms != 0 && now.created_ms == former.created_ms);
-  if (is_same) {
+  if (is_same_holder(former, now)) {
     groups_.erase(former.id);
     return {};
   }

@@ -14,6 +14,9 @@ struct IdHolder {
   int64_t created_ms = 0;  // 0: removed
 };
 
+Result<IdHolder> holder_of(Rows& rows, bool is_group, uint32_t id);
+// Of two holders of one id, in two timelines.
+bool is_same_holder(const IdHolder& former, const IdHolder& now);
 Result<std::vector<IdHolder>> id_holders(Table& point);
 
 class Strangers {

@@ -6,7 +6,7 @@ namespace dfs::storage {
 
 class DeletionProof {
  public:
-  const char* why() const { return why_; }  // for the log: "dead", "surplus", "stray", "moved"
+  const char* why() const { return why_; }  // for the log: "dead", "surplus", "stray", …
 
  private:
   friend class DeletionProver;

@@ -208,7 +208,7 @@ int restore(Context& context, const RestoreCommand& command) {
   if (is_loaded && !given.confirm.empty()) {
     context.warn(
         "if an absent machine has a former head, delete that head's folder before it starts. A "
-        "majority of former heads could take changes that this cluster never gets");
+        "majority of former heads could take changes, of which this cluster gets only the files");
   }
   if (context.status() != kExitOk) return context.status();
   return summary->missing == 0 && summary->state.warnings.empty() ? kExitOk : kExitGuessed;

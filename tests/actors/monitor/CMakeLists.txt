@@ -69,6 +69,7 @@ dfs_test_suite(monitor
   moves/moves_test.cc
   recovery/beginning_test.cc
   recovery/rebuild_test.cc
+  recovery/rescue_test.cc
   recovery/restore_test.cc
   rows/fair_share_test.cc
   rows/past_rows_test.cc

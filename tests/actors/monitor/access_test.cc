@@ -83,10 +83,13 @@ const std::set<Type> kServedForVault = {
     Type::ListVaultPoints,    Type::CheckVault,         Type::FetchObjects,
     ResumeVault::kType,       ListVaultFiles::kType,    RestoreFromVault::kType,
     ListVaultRestores::kType, CancelVaultRestore::kType};
+const std::set<Type> kServedForRescues = {FindFork::kType,     CompareRescue::kType,
+                                          CommitRescue::kType, NoteRescue::kType,
+                                          CallHead::kType,     RetireHead::kType};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
-  return access == Access::cluster || access == Access::nodes;
+  return access == Access::cluster || access == Access::nodes || access == Access::heads;
 }
 
 // Well-formed where that takes more than defaults.
@@ -100,6 +103,7 @@ R request_of() {
   if constexpr (std::is_same_v<R, CopyFiles>) request.copies = {{"/x", "/y"}};
   if constexpr (requires { request.target = "y"; }) request.target = "y";
   if constexpr (std::is_same_v<R, GetServerDuty>) request.broker = "tcp://x:7000";
+  if constexpr (std::is_same_v<R, CommitRescue>) request.file.path = "/x";
   if constexpr (std::is_same_v<R, SetXattr>) request.name = "user.x";
   if constexpr (std::is_same_v<R, Rename>) {
     request.from = "/x";
@@ -186,14 +190,14 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 173);
+    CHECK(understood.size() == 178);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
                              kServedForPacks.contains(type) || kServedForMoves.contains(type) ||
                              kServedForMaintenance.contains(type) ||
                              kServedForSnapshots.contains(type) || kServedForVault.contains(type) ||
-                             kServedForSettings.contains(type);
+                             kServedForSettings.contains(type) || kServedForRescues.contains(type);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }
     CHECK(monitor.code(LogIn()) == Code::unsupported);

@@ -106,10 +106,37 @@ TEST_CASE("life: a former head goes only after the stop, and stays aside after a
     life.after(duty);
     REQUIRE_FALSE(life.begins_anew());
     duty.former_head = 2;
-    CHECK(life.after(duty) == Steps{stop});
+    CHECK(life.after(duty) == Steps{retire_head});
+    life.hear_retirement(HeadRetired());
+    CHECK(life.steps() == Steps{stop});
     CHECK(life.last_steps() ==
           Steps{incarnation == 0 ? delete_head : set_head_aside, delete_head_keys, save});
   }
+}
+
+TEST_CASE("life: a former head stays while it rescues, and keeps what it could not rescue") {
+  TestLife life(kFilesOfHead);
+  ServerDuty duty = kUsualDuty;
+  life.after(duty);
+  duty.former_head = 2;
+  Result<HeadRetired> answer = HeadRetired{.rescues = true};
+  const auto ask = [&](int times) {
+    for (; times > 0; --times) {
+      REQUIRE(life.after(duty) == Steps{retire_head});
+      life.hear_retirement(answer);
+    }
+  };
+  ask(2 * Life::kTriesToRetire);
+  SUBCASE("it says so") {
+    answer = HeadRetired{.keeps = true};
+    ask(1);
+  }
+  SUBCASE("it does not answer") {
+    answer = Error{Code::timeout, "no answer"};
+    ask(Life::kTriesToRetire);
+  }
+  CHECK(life.steps() == Steps{stop});
+  CHECK(life.last_steps() == Steps{set_head_aside, delete_head_keys, save});
 }
 
 TEST_CASE("life: the head of a removed node goes on until the leader lists it no more") {

@@ -15,6 +15,7 @@ dfs_test_suite(storage
   scrubber_test.cc
   storage_test.cc
   surplus_test.cc
+  timeline_guard_test.cc
   uploads_test.cc
   classes_test.cc
   volumes_test.cc

@@ -1,0 +1,147 @@
+#include "actors/monitor/rescue/lost_walk.h"
+
+#include <map>
+
+#include "actors/monitor/buckets/key_versions.h"
+#include "actors/monitor/retrieval/strangers.h"
+#include "actors/monitor/rows/object_kinds.h"
+
+namespace dfs::rescue {
+
+namespace {
+
+constexpr size_t kDirectoriesAtOnce = 1024;
+constexpr size_t kObjectRowsAtOnce = 16'384;
+constexpr size_t kWalkedPathMax = 1 << 16;  // a damaged table may have a cycle
+
+using RawRows = std::vector<std::pair<std::string, std::string>>;
+
+Result<RawRows> rows_after(Rows& rows, const std::string& prefix, const std::string& after,
+                           size_t limit) {
+  RawRows found;
+  DFS_CHECK(rows.scan(after.empty() ? prefix : after + '\0', after_prefix(prefix),
+                      [&](std::string_view key, std::string_view value) {
+                        found.emplace_back(key, value);
+                        return found.size() < limit;
+                      }));
+  return found;
+}
+
+// A very deep file keeps only its name.
+std::string short_path(std::string path) {
+  return bad_path(path) == nullptr ? path : "/" + path.substr(path.rfind('/') + 1, kNameBytesMax);
+}
+
+ChangedFile broken_file(const std::string& path) {
+  return {.file = {.path = short_path(path)}, .is_broken = true};
+}
+
+Result<std::map<Ino, std::string>> paths_of_buckets(Rows& rows) {
+  DFS_VALUE(const auto all, rows.first_keys(std::string(1, keys::kBucket), SIZE_MAX));
+  std::map<Ino, std::string> paths;
+  for (const std::string& key : all) {
+    const std::string path = key.substr(1, key.size() - 2);
+    if (const Result<Found> bucket = find(rows, path, superuser())) paths[bucket->ino] = path;
+  }
+  return paths;
+}
+
+}  // namespace
+
+Result<std::vector<ChangedFile>> LostWalk::next(Table& table) {
+  Rows rows(table);
+  std::vector<ChangedFile> found;
+  if (way_.empty()) DFS_CHECK(walk_versions(rows, found));
+  for (size_t step = 0; step < kDirectoriesAtOnce && !way_.empty(); ++step) {
+    if (found.size() < kRescueBatchMax) DFS_CHECK(walk_tree(rows, found));
+  }
+  return found;
+}
+
+// Up to the next directory.
+Result<void> LostWalk::walk_tree(Rows& rows, std::vector<ChangedFile>& found) {
+  const std::string prefix = keys::entries(way_.back().ino);
+  const size_t limit = std::min<size_t>(kRescueBatchMax - found.size(), 32);
+  DFS_VALUE(const RawRows entries, rows_after(rows, prefix, way_.back().after, limit));
+  for (const auto& [key, value] : entries) {
+    way_.back().after = key;
+    std::string path = path_ + "/" + key.substr(prefix.size());
+    const Result<EntryRow> entry = decode<EntryRow>(value);
+    if (entry && entry->type == FileType::directory && path.size() < kWalkedPathMax) {
+      path_ = std::move(path);
+      way_.push_back({entry->ino, path_.size()});
+      return {};
+    }
+    Result<InodeRow> inode =
+        entry ? rows.require<InodeRow>(keys::inode(entry->ino)) : entry.error();
+    if (inode) {
+      DFS_CHECK(consider(rows, std::move(path), entry->ino, std::move(*inode), found));
+    } else {
+      found.push_back(broken_file(path));
+    }
+  }
+  if (entries.size() == limit) return {};
+  way_.pop_back();
+  if (!way_.empty()) path_.resize(way_.back().path_bytes);
+  return {};
+}
+
+Result<void> LostWalk::walk_versions(Rows& rows, std::vector<ChangedFile>& found) {
+  const std::string prefix(1, keys::kKeyVersion);
+  DFS_VALUE(const RawRows versions, rows_after(rows, prefix, version_after_, kRescueBatchMax));
+  has_ended_ = versions.size() < kRescueBatchMax;
+  std::map<Ino, std::string> buckets;
+  for (const auto& [key, value] : versions) {
+    version_after_ = key;
+    Result<RecordedVersion> version = recorded_version(key, value);
+    if (!version || version->ino == 0 || version->file.last_change() <= fork_) continue;
+    if (buckets.empty()) {
+      DFS_VALUE(buckets, paths_of_buckets(rows));
+    }
+    DFS_CHECK(consider(rows, buckets[version->bucket] + "/" + version->key, version->ino,
+                       std::move(version->file), found));
+  }
+  return {};
+}
+
+Result<void> LostWalk::consider(Rows& rows, std::string path, Ino ino, InodeRow inode,
+                                std::vector<ChangedFile>& found) const {
+  const bool is_link = inode.type == FileType::link;
+  if (inode.last_change() <= fork_ || (inode.type != FileType::file && !is_link)) return {};
+  DFS_VALUE(const retrieval::IdHolder owner, retrieval::holder_of(rows, false, inode.uid));
+  LostFile file{content_mark(ino, inode),
+                short_path(std::move(path)),
+                inode.type,
+                inode.mode,
+                inode.size,
+                inode.modified_ns(),
+                is_link ? inode.content : Blob(),
+                inode.key_check,
+                inode.uid,
+                owner.name,
+                owner.created_ms};
+  found.push_back({std::move(file), std::move(inode)});
+  return {};
+}
+
+Result<LostObjects> objects_since(Table& table, ObjectId first, int64_t since_ms) {
+  LostObjects page;
+  size_t seen = 0;
+  const auto visit = [&](std::string_view key, std::string_view value) {
+    const ObjectId id = read_u64(key, 1);
+    if (++seen > kObjectRowsAtOnce || page.found.size() == kRescueBatchMax) {
+      page.next = id;
+      return false;
+    }
+    const Result<ObjectRow> row = decode<ObjectRow>(value);
+    if (row && row->created_ms >= since_ms && !row->groups.empty()) {
+      const auto groups = row->layout(id).all_groups();
+      page.found.push_back({{id, row->size, row->crc32c}, {groups.begin(), groups.end()}});
+    }
+    return true;
+  };
+  DFS_CHECK(table.scan(keys::object(first), keys::object(kSmallObjectBit), visit));
+  return page;
+}
+
+}  // namespace dfs::rescue

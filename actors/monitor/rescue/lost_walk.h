@@ -1,0 +1,57 @@
+// Finds what a lost table has changed since its fork. It blocks, so it runs on the pool.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "actors/monitor/rescue/rows.h"
+
+namespace dfs::rescue {
+
+struct ChangedFile {
+  LostFile file;
+  InodeRow inode = {};
+  bool is_broken = false;  // its row cannot be read, so only the path is known
+};
+
+// The files and links of the tree, and then the versions in buckets.
+class LostWalk {
+ public:
+  explicit LostWalk(LogIndex fork) : fork_(fork) {}
+
+  bool has_ended() const { return has_ended_; }
+  // At most kRescueBatchMax, and maybe none. After an error, this object is of no use.
+  Result<std::vector<ChangedFile>> next(Table& table);
+
+ private:
+  struct Directory {
+    Ino ino = 0;
+    size_t path_bytes = 0;
+    std::string after = {};
+  };
+
+  Result<void> walk_tree(Rows& rows, std::vector<ChangedFile>& found);
+  Result<void> walk_versions(Rows& rows, std::vector<ChangedFile>& found);
+  Result<void> consider(Rows& rows, std::string path, Ino ino, InodeRow inode,
+                        std::vector<ChangedFile>& found) const;
+
+  LogIndex fork_;
+  std::vector<Directory> way_ = {{kRootIno}};
+  std::string path_;  // of the last directory on the way; empty for the root
+  std::string version_after_;
+  bool has_ended_ = false;
+};
+
+struct LostObject {
+  ObjectMark mark;
+  std::vector<GroupId> groups;
+};
+struct LostObjects {
+  std::vector<LostObject> found;
+  ObjectId next = 0;  // 0: there are no more
+};
+// Some objects with blocks from the number `first` on, as far as they are not older than
+// `since_ms`.
+Result<LostObjects> objects_since(Table& table, ObjectId first, int64_t since_ms);
+
+}  // namespace dfs::rescue

@@ -1,0 +1,107 @@
+// What a lost table has changed, and what the living cluster makes of it.
+#include <doctest/doctest.h>
+
+#include "actors/monitor/rescue/lost_walk.h"
+#include "actors/monitor/rescue/operations.h"
+#include "tests/actors/monitor/machine.h"
+
+namespace dfs {
+namespace {
+
+// Both have the same entries at first.
+struct TwoTimelines {
+  TwoTimelines() {
+    for (TestMachine* each : {&living, &lost}) {
+      REQUIRE(each->tell(ChangeMembers{{Member{1, "", "", ""}}, 1, kFeatureLevel}).ok());
+      REQUIRE(each->make_dir("/work").ok());
+      REQUIRE(each->give("/work", 0777, 0) == Code::ok);
+      REQUIRE(each->put("/work/old", "old").ok());
+    }
+    fork = lost.index;
+  }
+
+  // The paths that the living cluster lacks. It gets empty files for them.
+  std::vector<std::string> rescue() {
+    std::vector<std::string> paths;
+    for (rescue::LostWalk walk(fork); !walk.has_ended();) {
+      const auto page = walk.next(*lost.table);
+      REQUIRE(page.ok());
+      for (const rescue::ChangedFile& each : *page) {
+        Rows rows(*living.table);
+        if (rescue::compare_rescue(rows, {{each.file.content}})->has_until[0] != 0) continue;
+        REQUIRE(living.ask(CommitRescue{.file = each.file, .until = kWholeFile}).ok());
+        paths.push_back(each.file.path);
+      }
+    }
+    return paths;
+  }
+
+  TestMachine living;
+  TestMachine lost;
+  LogIndex fork = 0;
+};
+
+using Paths = std::vector<std::string>;
+
+}  // namespace
+
+TEST_SUITE("monitor") {
+  TEST_CASE("a rescue brings new content once, and leaves out what has only been renamed") {
+    TwoTimelines both;
+    REQUIRE(both.lost.rename("/work/old", "/work/renamed") == Code::ok);
+    REQUIRE(both.lost.put("/work/new", "lost").ok());
+    REQUIRE(both.lost.ask(MakeLink{"/work/link", "new"}).ok());
+    // The same inode, size and time.
+    REQUIRE(both.living.remove("/work/old") == Code::ok);
+    REQUIRE(both.living.put("/work/new", "here").ok());
+    CHECK(both.rescue() == Paths{"/work/link", "/work/new"});
+    CHECK(both.rescue().empty());
+    CHECK(both.living.names("/lost+found/uid-0/work") == Paths{"link", "new"});
+    CHECK(both.living.names("/work") == Paths{"new"});
+  }
+
+  TEST_CASE("a rescue finds more files than one page has") {
+    TwoTimelines both;
+    for (size_t i = 0; i <= 2 * kRescueBatchMax; ++i) {
+      REQUIRE(both.lost.put("/work/" + std::to_string(i), "x").ok());
+    }
+    CHECK(both.rescue().size() == 2 * kRescueBatchMax + 1);
+  }
+
+  TEST_CASE("only its owner reaches a rescued file, and it replaces none") {
+    TwoTimelines both;
+    both.lost.who = user(1001);
+    for (const char* content : {"one", "two"}) {
+      REQUIRE(both.lost.put_given("/work/file", content, 04777, 7).ok());
+      REQUIRE(both.rescue().size() == 1);
+    }
+    both.living.who = user(1001);
+    CHECK(both.living.names("/lost+found/uid-1001/work") == Paths{"file", "file.2"});
+    CHECK(both.living.stat("/lost+found/uid-1001/work/file")->mode == 0700);
+    CHECK(both.living.list("/lost+found").code() == Code::denied);
+    both.living.who = user(1002);
+    CHECK(both.living.stat("/lost+found/uid-1001/work/file").code() == Code::denied);
+  }
+
+  TEST_CASE("a rescue does not use a /lost+found that others can change") {
+    TwoTimelines both;
+    REQUIRE(both.living.make_dir("/lost+found").ok());
+    REQUIRE(both.living.give("/lost+found", 0777, 0) == Code::ok);
+    REQUIRE(both.lost.put("/file", "x").ok());
+    both.rescue();
+    CHECK(both.living.names("/lost+found").empty());
+    CHECK(both.living.names("/lost+found.2/uid-0") == Paths{"file"});
+  }
+
+  TEST_CASE("the health tells of the last rescues for seven days") {
+    TwoTimelines both;
+    for (uint64_t number = 0; number <= rescue::kRescuesKept; ++number) {
+      REQUIRE(both.living.ask(NoteRescue{number, 2, "a test"}).ok());
+    }
+    Rows rows(*both.living.table);
+    CHECK(rescue::rescue_symptoms(rows, both.living.time_ms)->size() == rescue::kRescuesKept);
+    CHECK(rescue::rescue_symptoms(rows, both.living.time_ms + 7 * 86'400'000LL)->empty());
+  }
+}
+
+}  // namespace dfs
