@@ -129,6 +129,7 @@ dfs_library(dfs_servers_simulation
   servers/server_roles.cc
   servers/simulation.cc
   servers/site.cc
+  servers/timelines.cc
   servers/users.cc)
 target_link_libraries(dfs_servers_simulation PUBLIC dfs_server dfs_sim_bucket dfs_simulation)
 

@@ -79,7 +79,7 @@ Result<void> HealthJudge::check_no_finding() {
     for (const HealthFinding& finding : status.findings) {
       const bool is_about_room =
           finding.code == "disk-filling" || finding.code == "repair-would-not-fit";
-      if (cluster_.is_nearly_full && is_about_room) continue;
+      if ((cluster_.is_nearly_full && is_about_room) || finding.muted_until_ms != 0) continue;
       return {Code::corrupt, "a cluster without faults has the finding " + to_json(finding)};
     }
     if (status.health != "ok") return {Code::corrupt, "no finding explains: " + status.reason};

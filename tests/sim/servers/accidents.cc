@@ -13,24 +13,17 @@ void pass_outage(Site& site) {
   site.random.chance(0.5) ? site.pass(0s, 5s) : site.pass(given_up, given_up + 20s);
 }
 
-Machine& other_than(Site& site, const Machine& machine) {
-  while (true) {
-    if (Machine& other = site.any_member(); &other != &machine) return other;
-  }
-}
+}  // namespace
 
-// The cluster says that it is whole, so any other machine may fail.
 Result<void> check_can_carry(Site& site, Users& users, const Machine& machine) {
   DFS_CHECK(site.settle());
   DFS_CHECK(users.check_health_is_true());
-  Machine& other = other_than(site, machine);
+  Machine& other = site.other_than(machine);
   other.power_off();
   DFS_CHECK(users.check_changes_go_on());
   other.power_on();
   return {};
 }
-
-}  // namespace
 
 Result<void> hang_disk(Site& site, Users& users) {
   Machine& machine = site.victim();
@@ -56,28 +49,6 @@ Result<void> hang_disk(Site& site, Users& users) {
   return {};
 }
 
-Result<void> return_to_past(Site& site, Users& users) {
-  Machine& machine = site.victim();
-  const MachineImage image = machine.disks().image();
-  if (site.random.chance(0.4)) {
-    DFS_CHECK(stay_away(site, users));
-    DFS_CHECK(site.settle());
-  }
-  site.pass(2s, 20s);
-  const bool is_whole = site.scenario.disks == 1 || site.random.chance(0.5);
-  site.tell(is_whole ? "a machine returns to the past" : "a disk returns to the past");
-  machine.power_off();
-  const size_t chosen = site.random.below(site.scenario.disks);
-  if (is_whole) machine.disks().lose_head();
-  for (size_t disk = 0; disk < site.scenario.disks; ++disk) {
-    if (is_whole || disk == chosen) machine.disks().return_to(image, disk);
-  }
-  site.pass(0s, site.random.chance(0.7) ? 500ms : 10s);
-  machine.power_on();
-  site.pass(2s, 4s);
-  return check_can_carry(site, users, machine);
-}
-
 Result<void> start_clone(Site& site, Users& users) {
   site.tell("a clone starts");
   Machine& original = site.victim();
@@ -97,7 +68,7 @@ Result<void> start_clone(Site& site, Users& users) {
 Result<void> miss_disks(Site& site, Users& users) {
   if (site.scenario.disks == 1) return stay_away(site, users);
   std::vector<Machine*> machines = {&site.victim()};
-  if (site.random.chance(0.5)) machines.push_back(&other_than(site, *machines.front()));
+  if (site.random.chance(0.5)) machines.push_back(&site.other_than(*machines.front()));
   site.tell(machines.size() == 1 ? "a disk is missing" : "two disks are missing");
   for (Machine* machine : machines) {
     machine->power_off();
@@ -144,7 +115,7 @@ Result<void> cut_power(Site& site, Users&) {
   for (uint64_t swaps = site.random.below(3); swaps > 0; --swaps) {
     site.tell("addresses swap");
     Machine& one = site.any_member();
-    std::swap(one.roles.address, other_than(site, one).roles.address);
+    std::swap(one.roles.address, site.other_than(one).roles.address);
   }
   while (!std::ranges::all_of(site.members, &Machine::is_on)) {
     Machine& machine = site.any_member();

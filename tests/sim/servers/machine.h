@@ -23,6 +23,7 @@ class Machine {
   server::VaultPoint point;
   std::function<Result<void>()> load_point;
   std::optional<Error> ended;  // for good, since the last power_on()
+  std::vector<MachineImage> snapshots;
 
  private:
   void boot(std::optional<Result<ClusterCard>> inviter = {});

@@ -49,6 +49,33 @@ Result<void> await_status(Site& site, const std::string& what,
   });
 }
 
+// All other heads that are on lose their data.
+Result<void> restore_on(Site& site, Machine& restorer) {
+  std::vector<Machine*> machines;
+  std::ranges::copy_if(site.members, std::back_inserter(machines), &Machine::is_on);
+  for (Machine* machine : machines) {
+    if (machine != &restorer && !machine->disks().head_files().has_head) continue;
+    machine->power_off();
+    if (machine != &restorer || site.random.chance(0.7)) machine->disks().lose_head();
+  }
+  restorer.flags = {
+      .recovery = server::Recovery::archive, .named = "keys", .copy = site.saved_keys};
+  for (Machine* machine : machines) machine->power_on();
+  const RestoreOptions options{.nodes = static_cast<uint32_t>(machines.size())};
+  return site.within(2min, "the restore", [&]() -> Result<void> {
+    DFS_CHECK(site.await(restore_heads(site.client(), options)));
+    return {};
+  });
+}
+
+Result<void> await_archive(Site& site, Users& users) {
+  users.rest();
+  DFS_VALUE(site.saved_keys, site.ask(ExportKeys()));
+  DFS_VALUE(const ClusterStatus last, site.await(site.client().status()));
+  return await_status(site, "the archive",
+                      [&](const ClusterStatus& now) { return now.archive.index >= last.applied; });
+}
+
 Result<void> load_vault(Site& site, Machine& machine) {
   const std::string& cluster = site.saved_keys.cluster;
   const SealingKeys secret = sealing_keys_of(site.saved_keys.keys);
@@ -85,7 +112,7 @@ Result<void> load_vault(Site& site, Machine& machine) {
 
 }  // namespace
 
-Result<void> found_cluster(Site& site) {
+Result<void> found_cluster(Site& site, Users& users) {
   Machine& first = site.buy_machine();
   site.members = {&first};
   DFS_CHECK(start_with_crashes(site, first));
@@ -93,7 +120,12 @@ Result<void> found_cluster(Site& site) {
   DFS_CHECK(site.log_in(first.roles.founded->password));
   DFS_VALUE(site.saved_keys, site.ask(ExportKeys()));
   if (site.scenario.has_vault) DFS_CHECK(site.ask(AddVault{kPlace, kBucketKey}));
-  while (site.members.size() < site.scenario.servers) DFS_CHECK(add_server(site));
+  if (site.random.chance(0.5)) DFS_CHECK(users.check_changes_go_on());
+  site.take_snapshots();
+  while (site.members.size() < site.scenario.servers) {
+    site.world.after(site.random.between(0s, 4s), [&site] { site.take_snapshots(); });
+    DFS_CHECK(add_server(site));
+  }
   return {};
 }
 
@@ -160,26 +192,27 @@ Result<void> change_keys(Site& site, Users&) {
 
 Result<void> restore_archive(Site& site, Users& users) {
   site.tell("the heads are restored from the archive");
-  users.rest();
-  DFS_VALUE(site.saved_keys, site.ask(ExportKeys()));
-  DFS_VALUE(const ClusterStatus last, site.await(site.client().status()));
-  DFS_CHECK(await_status(site, "the archive", [&](const ClusterStatus& now) {
-    return now.archive.index >= last.applied;
-  }));
-  Machine& restorer = site.any_member();
-  for (Machine* machine : site.members) {
-    if (machine != &restorer && !machine->disks().head_files().has_head) continue;
-    machine->power_off();
-    if (machine != &restorer || site.random.chance(0.7)) machine->disks().lose_head();
-  }
-  restorer.flags = {
-      .recovery = server::Recovery::archive, .named = "keys", .copy = site.saved_keys};
-  for (Machine* machine : site.members) machine->power_on();
-  const RestoreOptions options{.nodes = static_cast<uint32_t>(site.members.size())};
-  return site.within(2min, "the restore", [&]() -> Result<void> {
-    DFS_CHECK(site.await(restore_heads(site.client(), options)));
-    return {};
-  });
+  DFS_CHECK(await_archive(site, users));
+  return restore_on(site, site.any_member());
+}
+
+// The archive lacks the last changes, so only the former leader has them.
+Result<void> restore_without_leader(Site& site, Users& users) {
+  site.tell("a former head returns after a restore");
+  DFS_CHECK(await_archive(site, users));
+  users.expect_fork();
+  for (uint64_t files = site.random.between(1, 6); files > 0; --files) users.put_one();
+  const auto leader =
+      std::ranges::find_if(site.members, [](Machine* each) { return each->roles.leads(); });
+  if (leader == site.members.end()) return {Code::not_found, "no head leads"};
+  Machine& former = **leader;
+  former.power_off();
+  DFS_CHECK(restore_on(site, site.other_than(former)));
+  DFS_CHECK(site.log_in(site.password));
+  site.pass(0s, 30s);
+  former.power_on();
+  DFS_CHECK(users.check_rescue());
+  return {};
 }
 
 Result<void> restore_vault(Site& site, Users& users) {

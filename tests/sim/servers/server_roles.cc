@@ -37,6 +37,9 @@ MonitorSettings head_settings(const Scenario& scenario, const HeadKeys& keys,
   settings.upload_lease = settings.history_retention = 20s;
   settings.head_keys = keys;
   settings.archive = {.kept = true, .tells_nodes = true};
+  settings.archive.open_table = [](const std::string&) {
+    return Result<std::unique_ptr<Table>>(std::make_unique<MemTable>());
+  };
   settings.random_bytes = random;
   settings.make_grant_key = std::bind_front(random, kGrantKeyBytes);
   settings.replica.log_bytes_kept = scenario.log_bytes_kept;
@@ -164,6 +167,11 @@ ServerRoles::Done ServerRoles::start_head(ClusterCard card, bool founds) {
         [why](server::Server& actor) { actor.tell([&](server::Life& life) { life.fail(why); }); });
   };
   settings.refused_as_clone = settings.failed;
+  settings.server.found_heads = [this](const std::vector<std::string>& found) {
+    report([found](server::Server& actor) {
+      actor.tell([&](server::Life& life) { life.find_heads(found); });
+    });
+  };
   std::vector<std::string> brokers(1, plan_.broker);
   if (!files.has_head || plan_.restores) brokers = server::known_brokers(brokers, card.brokers, {});
   launch(broker_, 0, {}, [this](Bus& bus, Process&) {

@@ -7,11 +7,17 @@ namespace dfs::sim::servers {
 namespace {
 
 // The accidents that have more forms come twice.
-constexpr std::array kEpisodes = {
-    hang_disk,       hang_disk,    return_to_past,  return_to_past,       cut_power,
-    cut_power,       start_clone,  miss_disks,      replace_disk,         stay_away,
-    change_address,  maintain,     exchange_server, join_at_used_address, change_keys,
-    restore_archive, restore_vault};
+constexpr std::array kEpisodes = {hang_disk,          hang_disk,
+                                  return_to_past,     return_to_past,
+                                  cut_power,          cut_power,
+                                  start_clone,        miss_disks,
+                                  replace_disk,       stay_away,
+                                  change_address,     maintain,
+                                  exchange_server,    join_at_used_address,
+                                  change_keys,        restore_archive,
+                                  restore_vault,      return_to_founding,
+                                  return_to_founding, change_row,
+                                  change_row,         restore_without_leader};
 
 Result<void> stop_machines(Site& site, Users& users) {
   site.tell("machines stop as the cluster allows");
@@ -26,16 +32,18 @@ Result<void> stop_machines(Site& site, Users& users) {
 }
 
 Result<void> live(Site& site, Users& users) {
-  DFS_CHECK(found_cluster(site));
+  DFS_CHECK(found_cluster(site, users));
   DFS_CHECK(site.settle());
   if (site.scenario.is_nearly_full) DFS_CHECK(users.fill_three_quarters());
   for (size_t i = 0; i < site.scenario.episodes; ++i) {
     users.work();
     site.pass(std::chrono::seconds(3), std::chrono::seconds(10));
+    site.take_snapshots();
     DFS_CHECK(site.settle());
     const bool needs_repair = i == 0 && site.scenario.is_nearly_full;
     DFS_CHECK((needs_repair ? stay_away : site.random.pick(kEpisodes))(site, users));
     DFS_CHECK(site.settle());
+    DFS_CHECK(check_tables_agree(site));
     DFS_CHECK(users.judge().check_no_finding());
     DFS_CHECK(users.check_health_is_true());
     DFS_CHECK(users.check_changes_go_on());

@@ -1,5 +1,6 @@
 #include "tests/sim/servers/site.h"
 
+#include "messages/cluster/health.h"
 #include "tests/sim/network.h"
 
 namespace dfs::sim::servers {
@@ -31,14 +32,22 @@ Site::~Site() {
   for (const auto& process : world.processes()) process->kill(Crash::process);
 }
 
-Process& Site::add_client(const std::string& name) {
+Process& Site::add_client(const std::string& name, const Machine* machine) {
   ProcessSettings settings{
       name, name, name,
       "",   {},   [this](Bus& bus, Process&) { return make_client(bus, world, "client", 10s); }};
   for (uint64_t i = 0; i < kAddresses; ++i) settings.brokers.push_back(broker_at(address_with(i)));
+  if (machine != nullptr) {
+    settings.machine = machine->name;
+    settings.brokers = {broker_at(machine->roles.address)};
+  }
   Process& process = world.add(std::move(settings));
   process.start();
   return process;
+}
+
+Process& Site::start_local_client(const Machine& machine) {
+  return add_client("local-" + std::to_string(world.processes().size()), &machine);
 }
 
 std::string Site::free_address() {
@@ -74,6 +83,16 @@ Machine& Site::victim() {
   Machine& machine = leader != members.end() && random.chance(0.5) ? **leader : any_member();
   world.trace("victim", machine.name, machine.disks().node_id());
   return machine;
+}
+
+Machine& Site::other_than(const Machine& machine) {
+  while (true) {
+    if (Machine& other = any_member(); &other != &machine) return other;
+  }
+}
+
+void Site::take_snapshots() {
+  for (Machine* machine : members) machine->snapshots.push_back(machine->disks().image());
 }
 
 Result<void> Site::log_in(const std::string& its_password) {
@@ -126,6 +145,16 @@ Result<void> Site::check_settled() {
 
 Result<void> Site::settle() {
   return within(4min, "settling", [this] { return check_settled(); });
+}
+
+Result<void> Site::mute(const std::string& finding) {
+  Result<void> outcome;
+  DFS_CHECK(within(1min, "muting", [&]() -> Result<void> {
+    const Result<FindingMuted> muted = ask(MuteFinding{finding, 86'400'000});
+    outcome = muted ? Result<void>() : muted.error();
+    return outcome.code() == Code::not_found ? Result<void>() : outcome;
+  }));
+  return outcome;
 }
 
 void Site::tell(const std::string& what) {

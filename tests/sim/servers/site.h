@@ -22,11 +22,15 @@ class Site {
   Machine& any_member() { return *random.pick(members); }
   // Half of the time, that is the machine of the leader.
   Machine& victim();
+  Machine& other_than(const Machine& machine);
+  void take_snapshots();  // of all members
 
   // The operator's client and that of the users. They know all addresses of the room.
   Client& client() { return static_cast<Client&>(operator_.actor()); }
   Client& users_client() { return static_cast<Client&>(users_.actor()); }
   Result<void> log_in(const std::string& its_password);
+  // A new program on that machine. It knows only the server there, and has not logged in.
+  Process& start_local_client(const Machine& machine);
 
   template <class T>
   Result<T> await(Task<Result<T>> flow) {
@@ -45,7 +49,10 @@ class Site {
   void pass(Duration least, Duration most) { world.run_for(random.between(least, most)); }
   // Waits until each member serves with all its roles, and the health is ok.
   Result<void> settle();
+  Result<void> check_settled();
   void tell(const std::string& what);
+  // The operator reads and mutes the finding. `not_found` if the cluster does not have it.
+  Result<void> mute(const std::string& finding);
 
   const Scenario scenario;
   Findings findings;
@@ -63,8 +70,7 @@ class Site {
     Result<T> result = co_await flow;
     to->emplace(std::move(result));
   }
-  Process& add_client(const std::string& name);
-  Result<void> check_settled();
+  Process& add_client(const std::string& name, const Machine* machine = nullptr);
 
   std::list<Machine> machines_;
   Process& operator_ = add_client("operator");

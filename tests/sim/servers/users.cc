@@ -22,21 +22,96 @@ Task<Result<void>> Users::put(Client& client, uint64_t bytes, CopyLevel copies) 
     ++site_.findings.unknown;
     co_return done.error();
   }
-  files_[path] = content;
+  (doubtful_ ? *doubtful_ : files_)[path] = content;
   co_return Result<void>();
+}
+
+Task<Result<void>> Users::put_any(Client& client, CopyLevel copies) {
+  const bool is_large = !site_.scenario.is_nearly_full && random_.chance(0.5);
+  return put(client, is_large ? random_.between(5000, 2 * kOnNodesBytes) : random_.below(2000),
+             copies);
+}
+
+void Users::put_one() {
+  (void)site_.await(put_any(site_.client(), CopyLevel::all));
 }
 
 // A disk may be lost at any moment, so these files need all their copies at once.
 Task<void> Users::keep_writing() {
   Client& client = site_.users_client();
   while (wants_work_) {
-    const bool is_large = !site_.scenario.is_nearly_full && random_.chance(0.5);
-    const uint64_t bytes =
-        is_large ? random_.between(5000, 2 * kOnNodesBytes) : random_.below(2000);
-    (void)DFS_AWAIT(put(client, bytes, CopyLevel::all));
+    (void)DFS_AWAIT(put_any(client, CopyLevel::all));
     DFS_AWAIT(sleep(client.bus(), random_.between(0s, 2s)));
   }
   is_working_ = false;
+}
+
+Task<Result<void>> Users::enter(Client& client) {
+  const LogIn request{kAdminName, {site_.password}};
+  DFS_AWAIT_VALUE(const TicketReply reply, client.log_in(request));
+  client.set_ticket(reply.ticket.bytes);
+  co_return Result<void>();
+}
+
+Task<void> Users::write_until(Client& client, Duration end) {
+  for (bool has_entered = false; site_.world.now() < end;) {
+    if (has_entered) {
+      (void)DFS_AWAIT(put_any(client, CopyLevel::standard));
+    } else {
+      const Result<void> entered = DFS_AWAIT(enter(client));
+      has_entered = entered.ok();
+    }
+    DFS_AWAIT(sleep(client.bus(), random_.between(10ms, 600ms)));
+  }
+}
+
+void Users::work_through(Client& client, Duration time) {
+  client.scope().spawn(write_until(client, site_.world.now() + time));
+}
+
+std::string Users::any_file() {
+  if (files_.empty()) return {};
+  return std::next(files_.begin(), static_cast<ptrdiff_t>(random_.below(files_.size())))->first;
+}
+
+Task<void> Users::ask_until(Client& client, Duration end, std::string path) {
+  (void)DFS_AWAIT(enter(client));
+  while (site_.world.now() < end && answers_ && !files_.empty()) {
+    const std::string asked = path.empty() ? any_file() : path;
+    const Result<InodeInfo> seen = DFS_AWAIT(client.stat(asked));
+    if (seen ? seen->size != files_.at(asked).size : seen.code() == Code::not_found) {
+      answers_ = {Code::corrupt, "a client gets a wrong answer about " + asked + ": " +
+                                     (seen ? to_json(*seen) : seen.error().describe())};
+    }
+    ++site_.findings.tally[seen ? "answers are right" : "answers are refused"];
+    DFS_AWAIT(sleep(client.bus(), random_.between(1ms, 100ms)));
+  }
+}
+
+Result<void> Users::check_answers(Client& client, Duration time, const std::string& path) {
+  client.scope().spawn(ask_until(client, site_.world.now() + time, path));
+  site_.world.run_for(time);
+  return answers_;
+}
+
+Result<void> Users::check_rescue() {
+  rest();
+  const auto doubtful = *std::exchange(doubtful_, std::nullopt);
+  bool has_moved = false;
+  for (const auto& [path, content] : doubtful) {
+    DFS_CHECK(site_.within(2min, "the rescue", [&]() -> Result<void> {
+      const bool is_in_place = check_file(path, content).ok();
+      const std::string found = is_in_place ? path : "/lost+found/admin" + path;
+      DFS_CHECK(check_file(found, content));
+      files_[found] = content;
+      has_moved |= !is_in_place;
+      site_.findings.tally["files are rescued"] += !is_in_place;
+      return {};
+    }));
+  }
+  site_.world.run_for(10s);
+  const Result<void> told = site_.mute("files-rescued");
+  return has_moved ? told : Result<void>();
 }
 
 JudgedCluster Users::as_judged() {
@@ -120,17 +195,19 @@ Result<void> Users::check_map_is_true() {
   });
 }
 
+Result<void> Users::check_file(const std::string& path, const Content& content) {
+  const auto verdict = std::make_shared<SinkVerdict>();
+  const Result<TransferReport> read =
+      site_.await(site_.client().get(path, make_sink(content, false, verdict), {}));
+  if (!read || !verdict->finished || !verdict->fault.empty())
+    return {Code::corrupt, path + " is lost: " + (read ? verdict->fault : read.error().describe())};
+  ++site_.findings.files_checked;
+  return {};
+}
+
 Result<void> Users::check_files() {
   rest();
-  for (const auto& file : files_) {
-    const auto verdict = std::make_shared<SinkVerdict>();
-    const Result<TransferReport> read =
-        site_.await(site_.client().get(file.first, make_sink(file.second, false, verdict), {}));
-    if (!read || !verdict->finished || !verdict->fault.empty())
-      return {Code::corrupt,
-              file.first + " is lost: " + (read ? verdict->fault : read.error().describe())};
-    ++site_.findings.files_checked;
-  }
+  for (const auto& [path, content] : files_) DFS_CHECK(check_file(path, content));
   return {};
 }
 
