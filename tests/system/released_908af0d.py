@@ -20,24 +20,24 @@ from support import Run, check, check_equal, read_bytes, test, wait_until
 VERSION = "908af0d"
 SERVERS = (1, 2, 3)
 NEW_SERVER = 4
-OUTSIDE = ("127.0.0.1", 9570)  # the bucket of the vaults, and the webhook
 REFUSED = "403 AccessDenied"
 LOST = 6  # the exit status
 
 
 class KeptServers(KeptCluster):
     """Its clients use the server `used`."""
+    VERSION, PORTS = VERSION, 9520
 
     def __init__(self, t):
-        super().__init__(t, VERSION)
+        super().__init__(t, self.VERSION)
         self.use(1)
         self.runs.append(Run([sys.executable, self / "outside.py", self / "bucket", self / "calls"],
                              t.directory))
 
         def listens():
             with socket.socket() as probe:
-                return probe.connect_ex(OUTSIDE) == 0
-        wait_until(listens, "the bucket")
+                return probe.connect_ex(("127.0.0.1", self.PORTS + 50)) == 0
+        wait_until(listens, "the bucket of the vaults, and the webhook")
 
     def __truediv__(self, name):
         return os.path.join(self.directory, name)
@@ -50,7 +50,7 @@ class KeptServers(KeptCluster):
         self.environment["DFS_CONFIG"] = self / f"{self.used}/client.conf"
 
     def begin_server(self, number, *flags):
-        home, port = self / f"server-{number}", 9520 + 10 * number
+        home, port = self / f"server-{number}", self.PORTS + 10 * number
         os.makedirs(home, exist_ok=True)
         self.begin_daemon(
             f"server-{number}", "--data", f"{home}/data", "--host", f"machine-{number}",
@@ -80,7 +80,7 @@ def check_has(text, *patterns):
 
 
 def check_past(cluster, *at):
-    for name, wanted in sums_of("past:", VERSION).items():
+    for name, wanted in sums_of("past:", cluster.version).items():
         run = cluster.ctl("cat", *at, name.removeprefix("past:"))
         check_sum(read_bytes(run.out_path), wanted, f"{name} {at}")
 
@@ -133,12 +133,16 @@ def check_volume(cluster):
         check_equal(one["ino"], two["ino"], f"the hard link in {top}")
 
 
+def check_totals(cluster):
+    for name, wanted in sums_of("sum:", cluster.version).items():
+        told = cluster.ctl("--json", "du", "-d", "0", name.removeprefix("sum:")).json[0]
+        check_equal(f"{told['bytes']}:{told['files']}", wanted, name)
+
+
 def check_whole(cluster, files="/", without=None):
     """All that the heads know, however they came back."""
     check_trees(cluster, files, without)
-    for name, wanted in sums_of("sum:", VERSION).items():
-        told = cluster.ctl("--json", "du", "-d", "0", name.removeprefix("sum:")).json[0]
-        check_equal(f"{told['bytes']}:{told['files']}", wanted, name)
+    check_totals(cluster)
     for moment in ("snapshot:monday", kept(cluster, "earlier-point")):
         check_past(cluster, "--at", moment)
     check_told(cluster, "pool list", "^cold ", "^secret .* yes", "^scratch ")
@@ -163,8 +167,15 @@ def check_all_blocks(cluster):
     check_equal([node["bad_found"] + node["bad_now"] for node in nodes], [0, 0, 0], "bad blocks")
 
 
-def open_cluster(t, *flags):
-    cluster = KeptServers(t)
+def check_clean(cluster):
+    def is_clean():
+        run = cluster.begin("fsck")
+        return run.wait() == 0 and re.search("^clean", run.out, re.M)
+    wait_until(is_clean, "a clean fsck", 120)
+
+
+def open_cluster(t, *flags, kind=KeptServers):
+    cluster = kind(t)
     for number in SERVERS:
         cluster.begin_server(number, *flags)
     for name in cluster.daemons:
@@ -189,11 +200,7 @@ def data_of_908af0d_open_and_its_packer_and_vault_go_on(t):
     cluster = open_cluster(t)
     check_all_blocks(cluster)  # first, because a reader would mend a bad copy
     check_whole(cluster)
-
-    def is_clean():
-        run = cluster.begin("fsck")
-        return run.wait() == 0 and re.search("^clean", run.out, re.M)
-    wait_until(is_clean, "a clean fsck", 120)
+    check_clean(cluster)
     cluster.ctl("cluster", "check-keys", cluster / "zdfs.keys")
     check_told(cluster, "pool list", r"^cold .* 2\+1")
     check_told(cluster, "stat --blocks /moved/file", r"2\+1")
@@ -241,10 +248,9 @@ def a_backup_of_908af0d_restores_the_heads(t):
     check_whole(cluster, without=AFTER_THE_BACKUP)
 
 
-@test
-def packs_and_shards_of_908af0d_come_back_in_a_rebuild(t):
+def rebuild(cluster, pool_keys):
     """Only a rebuild reads the tables of packs, and the keys that the nodes have."""
-    cluster = KeptServers(t)
+    t = cluster.context
     cluster.lose("data/head", "data/keys")
     cluster.begin_server(1, "--rebuild", cluster / "zdfs.keys", "--welcome-file",
                          cluster / "welcome", "--invitation-file", t.path("invitation"))
@@ -254,8 +260,14 @@ def packs_and_shards_of_908af0d_come_back_in_a_rebuild(t):
     cluster.log_in("new-password")
     for number in SERVERS[1:]:
         cluster.begin_server(number, "--join", "@" + t.path("invitation"))
-    run = cluster.begin("rebuild", "--nodes", str(len(SERVERS)), "--keys", cluster / "pool.keys")
+    run = cluster.begin("rebuild", "--nodes", str(len(SERVERS)), "--keys", pool_keys)
     check(run.wait() in (0, UNCERTAIN), f"the rebuild: {run.err}")
+
+
+@test
+def packs_and_shards_of_908af0d_come_back_in_a_rebuild(t):
+    cluster = KeptServers(t)
+    rebuild(cluster, cluster / "pool.keys")
     check_trees(cluster, "/(plain|secret|cold|moved)/"
                          "(tree|by-the-heads|file|two-chunks|noise|was-resident)")
 
