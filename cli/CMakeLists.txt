@@ -87,6 +87,7 @@ add_executable(dfsd
   daemon/open_outside.cc
   daemon/own_address.cc
   daemon/own_head.cc
+  daemon/owners.cc
   daemon/restart_turn.cc
   daemon/s3_bucket.cc
   daemon/server.cc

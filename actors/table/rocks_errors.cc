@@ -14,6 +14,9 @@ Error table_error(const rocksdb::Status& status, const char* action, const std::
     return {Code::corrupt, what + "; restore the directory from a good copy"};
   }
   if (status.IsNoSpace()) return {Code::no_space, what + "; free space there"};
+  if (what.ends_with(std::strerror(EACCES)) || what.ends_with(std::strerror(EPERM))) {
+    return {Code::io_error, what + "; make the user of this process the owner of these files"};
+  }
   return {Code::io_error, what + "; check the disk and its free space, then start again"};
 }
 

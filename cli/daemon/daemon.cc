@@ -30,6 +30,7 @@
 #include "cli/daemon/marker.h"
 #include "cli/daemon/mounts.h"
 #include "cli/daemon/new_disk.h"
+#include "cli/daemon/owners.h"
 #include "cli/daemon/roles.h"
 #include "cli/daemon/s3_bucket.h"
 #include "cli/daemon/start_gateway.h"
@@ -489,6 +490,7 @@ int run_daemon(Role role, DaemonOptions options) {
   if (auto reached = check_loopback_names(role, options); !reached) return refuse(reached.error());
   const auto mounted = mounted_of(directories_of(role, options));
   if (!mounted) return refuse(mounted.error());
+  if (auto owned = check_owners(*mounted); !owned) return refuse(owned.error());
   if (role == Role::storage) accept_new_disks(*mounted);
   auto security = make_security(role, options, *mounted);
   if (!security) return refuse(security.error());

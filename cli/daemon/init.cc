@@ -35,12 +35,16 @@ int tell(const std::string& text) {
 }
 
 // Root may run this for a daemon of another user.
-void give_to_owner_of(const std::string& directory) {
+void give_to_owner_of(const std::string& directory, std::initializer_list<const char*> names) {
   struct stat folder = {};
   if (::geteuid() != 0 || ::stat(directory.c_str(), &folder) != 0) return;
-  for (const char* name :
-       {"/next.key", "/next.pub", "/cluster.key", "/cluster.pub", "/endorsements"})
+  for (const char* name : names)
     (void)!::lchown((directory + name).c_str(), folder.st_uid, folder.st_gid);
+}
+
+void give_keys_to_owner_of(const std::string& directory) {
+  give_to_owner_of(directory,
+                   {"/next.key", "/next.pub", "/cluster.key", "/cluster.pub", "/endorsements"});
 }
 
 int init(const Wish& wish) {
@@ -55,7 +59,7 @@ int init(const Wish& wish) {
   if (wish.next) {
     auto made = make_next_keys(dir);
     if (!made) return fail(made.error());
-    give_to_owner_of(dir);
+    give_keys_to_owner_of(dir);
     if (is_server) {
       return tell(
           "The next key is in " + dir +
@@ -69,7 +73,7 @@ int init(const Wish& wish) {
   }
   if (wish.take_next) {
     if (auto taken = take_next_keys(dir); !taken) return fail(taken.error());
-    give_to_owner_of(dir);
+    give_keys_to_owner_of(dir);
     return tell(
         "Restart this head, then do the same with the next one. When all of them are done, "
         "take the old line out of cluster-key everywhere, and run dfsd init "
@@ -97,6 +101,7 @@ int show_key(const std::string& directory) {
   std::filesystem::create_directories(directory, error);
   auto keys = load_or_make_key_pair({directory + "/node.key"});
   if (!keys) return fail(keys.error());
+  give_to_owner_of(directory, {"/node.key"});
   return tell(keys->public_key);
 }
 

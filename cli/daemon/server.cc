@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "cli/daemon/one_time.h"
+#include "cli/daemon/owners.h"
 #include "cli/daemon/roles.h"
 #include "cli/daemon/server_from_vault.h"
 #include "cli/daemon/server_process.h"
@@ -56,6 +57,8 @@ Result<bool> live_once(DaemonOptions& options, Marker& pid) {
 
 int run_server(DaemonOptions options) {
   const auto refuse = std::bind_front(fail_daemon, Role::server);
+  if (const Result<void> owned = check_owners_of_server(options.directories); !owned)
+    return refuse(owned.error());
   if (const Result<void> taken = take_one_time_flags(options); !taken) return refuse(taken.error());
   Marker pid;
   while (true) {
