@@ -48,9 +48,9 @@ bool FileCensus::is_due(const Suspicion& now) const {
   const Instant time = head_.bus.now();
   if (has_failed_) return time >= stale_;
   if (!last_.suspicion.covers(now)) return true;
-  if (last_.harmed_bands.empty() && now.marks.empty()) return false;
-  const bool may_differ = has_files(last_.files.counts()) && head_.replica.applied() != last_.as_of;
-  return time >= (may_differ ? rested_ : stale_);
+  // Also if no file was harmed: an undelete or a late commit gives a name to such blocks.
+  if (head_.replica.applied() != last_.as_of) return time >= rested_;
+  return (!last_.harmed_bands.empty() || !now.marks.empty()) && time >= stale_;
 }
 
 // The wait for a silent node is no work, so it earns no rest.
