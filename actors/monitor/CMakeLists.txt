@@ -293,6 +293,7 @@ dfs_library(dfs_monitor
   vault/point_maker.cc
   vault/point_table.cc
   vault/restore.cc
+  vault/saved_kit.cc
   vault/self_rehearsal.cc
   vault/set_vault.cc
   vault/shapes.cc

@@ -32,6 +32,7 @@
 #include "actors/monitor/sharing/operations.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/vault/operations.h"
+#include "actors/monitor/vault/saved_kit.h"
 #include "actors/replica/perform.h"
 #include "messages/cluster/local_reads.h"
 #include "messages/reasons.h"
@@ -374,6 +375,8 @@ constexpr OperationRow kRows[] = {
 
     // The vault.
     change<AddVault>(Access::admins),
+    change<ConfirmKit>(Access::admins),
+    question<GetVaultPlace, get_vault_place>(Access::admins),
     change<RemoveVault, remove_vault, kServersLevel>(Access::admins, kLeavesDirectories),
     change<ResumeVault, resume_vault, kFencingLevel>(Access::admins, kLeavesDirectories),
     change<SetPoolVault, set_pool_vault, kServersLevel>(Access::admins, kLeavesDirectories),
@@ -439,6 +442,7 @@ constexpr OperationRow kRows[] = {
     log_only<NoteIncompressible, note_incompressible, kFencingLevel>(kLeavesDirectories),
     log_only<NoteMove, note_move, kCodesLevel>(kLeavesDirectories),
     log_only<KeepVault, keep_vault, kServersLevel>(kLeavesDirectories),
+    log_only<NoteKit, note_kit, kSafeDefaultsLevel>(kLeavesDirectories),
     log_only<ClearVault, clear_vault, kServersLevel>(kLeavesDirectories),
     log_only<NoteWriter, note_writer, kServersLevel>(kLeavesDirectories),
     log_only<BeginStamps, begin_stamps, kFencingLevel>(kLeavesDirectories),

@@ -3,6 +3,7 @@
 #include "actors/accounts/machine/rows.h"
 #include "actors/monitor/content/absent_objects.h"
 #include "actors/monitor/vault/operations.h"
+#include "actors/monitor/vault/saved_kit.h"
 #include "actors/vault/points.h"
 #include "actors/vault/risks.h"
 #include "messages/feature_levels.h"
@@ -131,6 +132,15 @@ void VaultRequests::on(const Envelope& envelope, const AddVault& request) {
     return head_.service.change_with(envelope, KeepVault::kType, encode(command));
   const VaultChanged reply{command.settings.place.address, command.settings.cluster, risks};
   head_.service.answer_with(envelope, Result(reply));
+}
+
+void VaultRequests::on(const Envelope& envelope, const ConfirmKit& request) {
+  Rows rows(head_.table);
+  const Result<void> good = check_kit(rows, head_.settings.vault.secret, request);
+  if (!good) return head_.service.refuse(envelope, good.error());
+  if (head_.replica.level() < kSafeDefaultsLevel)
+    return head_.service.answer_with(envelope, Result(VaultChanged()));
+  head_.service.change_with(envelope, NoteKit::kType, encode(NoteKit{request.kit}));
 }
 
 Task<Result<std::string>> VaultRequests::list_points(std::string after) {

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "actors/monitor/reign.h"
+#include "messages/cluster/vault_kit.h"
 
 namespace dfs {
 
@@ -13,6 +14,7 @@ class VaultRequests {
       : head_(head), reign_(reign), lock_rows_(lock_rows) {}
 
   void on(const Envelope& envelope, const AddVault& request);
+  void on(const Envelope& envelope, const ConfirmKit& request);
   void on(const Envelope& envelope, const ListVaultPoints& request);
   void on(const Envelope& envelope, const CheckVault& request);
   void on(const Envelope& envelope, const FetchObjects& request);

@@ -10,6 +10,7 @@ dfs_library(dfs_vault
   s3_wire.cc
   sealing.cc
   store.cc
+  timelines.cc
   trial.cc
   uniform_bucket.cc)
 target_link_libraries(dfs_vault PUBLIC dfs_archive PRIVATE dfs_xml_reader PkgConfig::ZSTD)

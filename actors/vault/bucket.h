@@ -24,6 +24,7 @@ inline constexpr const char* kBrokenUpload = "broken_upload";
 struct KeyFacts {
   std::optional<uint64_t> size = {};
   bool is_archived = false;
+  std::optional<int64_t> written_ms = {};  // by the clock of the bucket
 };
 
 struct NameQuery {
@@ -36,8 +37,9 @@ struct NameQuery {
 struct NamePage {
   std::vector<std::string> names = {};  // in bytewise order
   bool more = false;
-  std::vector<KeyFacts> facts = {};  // one for each name
-  std::string token = {};            // leads to the next page
+  std::vector<KeyFacts> facts = {};    // one for each name
+  std::string token = {};              // leads to the next page
+  std::optional<int64_t> now_ms = {};  // the clock of the bucket at its answer
 };
 
 // The settings of a bucket, as far as it tells them.

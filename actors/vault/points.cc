@@ -8,6 +8,7 @@
 
 #include "actors/replica/log/log_record.h"
 #include "actors/vault/base_parts.h"
+#include "actors/vault/timelines.h"
 
 namespace dfs::vault {
 
@@ -54,7 +55,7 @@ Result<void> PointReader::list() {
   return {};
 }
 
-Result<FoundPoint> PointReader::find(int64_t until_ms, uint64_t timeline) {
+Result<void> PointReader::list_or_explain() {
   const Result<void> label = patiently([&] { return store_.check_label(); });
   if (!label && !is_bad_key(label.code())) return label.error();
   DFS_CHECK(list());
@@ -66,6 +67,36 @@ Result<FoundPoint> PointReader::find(int64_t until_ms, uint64_t timeline) {
                     "deleted. In a bucket with versions, remove the delete markers"
               : "there is no vault at " + store_.address() + "; check the kit and the endpoint"};
   }
+  return {};
+}
+
+Result<FoundPoint> PointReader::find(int64_t until_ms, uint64_t timeline) {
+  DFS_CHECK(list_or_explain());
+  return find_listed(until_ms, timeline);
+}
+
+Result<FoundPoint> PointReader::choose(int64_t until_ms, uint64_t timeline) {
+  if (timeline != 0) return find(until_ms, timeline);
+  DFS_CHECK(list_or_explain());
+  DFS_VALUE(const std::vector<VaultTimeline> all, timelines());
+  std::vector<VaultTimeline> candidates;  // each ends at the wanted time
+  for (const VaultTimeline& each : without_overruled(all)) {
+    const auto newest = std::ranges::find_last_if(points_, [&](const VaultPoint& point) {
+      return point.writer == each.newest.writer && point.time_ms <= until_ms;
+    });
+    if (!newest.empty()) candidates.push_back({newest.front(), each.origin});
+  }
+  if (candidates.size() < 2)
+    return find_listed(until_ms, candidates.empty() ? 0 : candidates.front().newest.writer);
+  DFS_VALUE(FoundPoint found, find_listed(until_ms, candidates.back().newest.writer));
+  candidates.back().origin = found.point.origin;  // an old kit may not open the later points
+  if (is_one_line(candidates)) return found;
+  return Error{Code::usage, "the vault " + store_.address() +
+                                " has a fork of timelines, and each side has changes that the "
+                                "other lacks; choose one with --vault-timeline NUMBER"};
+}
+
+Result<FoundPoint> PointReader::find_listed(int64_t until_ms, uint64_t timeline) {
   if (timeline != 0 && !std::ranges::contains(points_, timeline, &VaultPoint::writer)) {
     return Error{Code::not_found, "the vault " + store_.address() + " has no timeline " +
                                       std::to_string(timeline) + "; its last one is " +

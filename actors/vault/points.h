@@ -25,6 +25,9 @@ class PointReader {
   // The newest point that is not later than `until_ms`. `not_found` if there is none. It
   // takes the last timeline that has such a point, unless `timeline` names one.
   Result<FoundPoint> find(int64_t until_ms, uint64_t timeline = 0);
+  // The same for a restore. Without `timeline`, it skips those that `vault resume` has overruled,
+  // and fails with `usage` at a fork (timelines.h).
+  Result<FoundPoint> choose(int64_t until_ms, uint64_t timeline);
   // Of all points that find() has listed.
   Result<std::vector<VaultTimeline>> timelines();
   // Replaces the table by that of the point. The files of the base pass through `directory`. If a
@@ -51,6 +54,8 @@ class PointReader {
 
  private:
   Result<void> list();
+  Result<void> list_or_explain();
+  Result<FoundPoint> find_listed(int64_t until_ms, uint64_t timeline);
   Result<void> unpack_base(const Chain& chain, const SealingKeys& secret, Disk& disk,
                            const std::string& directory);
   Error with_advice(Error error, uint64_t writer, LogIndex before) const;

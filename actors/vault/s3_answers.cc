@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ctime>
 
 #include "actors/common/xml_reader.h"
 #include "actors/vault/names.h"
@@ -68,6 +69,13 @@ std::optional<uint64_t> told_number(std::string_view text, int base = 10) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
   return number;
+}
+
+// "2026-12-30T08:42:00.125Z", without the part of a second.
+std::optional<int64_t> told_time_ms(const std::string& text) {
+  std::tm parts{};
+  if (strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts) == nullptr) return std::nullopt;
+  return int64_t{timegm(&parts)} * 1000;
 }
 
 std::string decoded_key(std::string_view text) {
@@ -208,7 +216,8 @@ Result<NamePage> parse_list(const S3Address& address, const S3Call& call, std::s
               " does not list keys in their order; a vault needs a general-purpose bucket"};
     }
     page.names.push_back(key.substr(address.prefix.size()));
-    page.facts.push_back({told_number(entry["Size"].text), names_archive_class(entry)});
+    page.facts.push_back({told_number(entry["Size"].text), names_archive_class(entry),
+                          told_time_ms(entry["LastModified"].text)});
     last = std::move(key);
   }
   return page;

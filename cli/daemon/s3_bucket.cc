@@ -33,6 +33,7 @@ struct BucketExchange {
   std::string_view unsent = body;
   std::string answer = {};
   long status = 0;
+  std::optional<int64_t> date_ms = {};  // of the answer
 
   static size_t send(char* out, size_t, size_t room, void* self) {
     std::string_view& unsent = static_cast<BucketExchange*>(self)->unsent;
@@ -69,6 +70,14 @@ struct BucketExchange {
   }
 };
 
+std::optional<int64_t> date_of_answer(CURL* easy) {
+  curl_header* date = nullptr;
+  if (DFS_CURL(curl_easy_header)(easy, "Date", 0, CURLH_HEADER, -1, &date) != CURLHE_OK)
+    return std::nullopt;
+  const int64_t seconds = DFS_CURL(curl_getdate)(date->value, nullptr);
+  return seconds < 0 ? std::nullopt : std::optional(seconds * 1000);
+}
+
 class S3Bucket final : public vault::RemoteBucket {
  public:
   S3Bucket(VaultPlace place, VaultKey key)
@@ -82,17 +91,22 @@ class S3Bucket final : public vault::RemoteBucket {
     return {};
   }
 
-  Result<std::string> get(const std::string& name) override { return ask({"GET", name}); }
+  Result<std::string> get(const std::string& name) override {
+    DFS_VALUE(BucketExchange done, ask({"GET", name}));
+    return std::move(done.answer);
+  }
 
   Result<vault::NamePage> list(const vault::NameQuery& query) override {
     if (!address_) return address_.error();
     const vault::S3Call call = vault::list_call(*address_, query);
-    DFS_VALUE(const std::string answer, ask(call));
-    return vault::parse_list(*address_, call, answer);
+    DFS_VALUE(const BucketExchange done, ask(call));
+    DFS_VALUE(vault::NamePage page, vault::parse_list(*address_, call, done.answer));
+    page.now_ms = done.date_ms;
+    return page;
   }
 
   Result<void> remove(const std::string& name) override {
-    const Result<std::string> answer = ask({"DELETE", name});
+    const Result<BucketExchange> answer = ask({"DELETE", name});
     if (answer || answer.code() == Code::not_found) return {};
     return answer.error();
   }
@@ -129,11 +143,11 @@ class S3Bucket final : public vault::RemoteBucket {
     return exchange;
   }
 
-  // The body of a good answer.
-  Result<std::string> ask(const vault::S3Call& call) {
+  // An answer that is no success becomes an error.
+  Result<BucketExchange> ask(const vault::S3Call& call) {
     const std::string signed_for = region();
     DFS_VALUE(BucketExchange exchange, send(call, signed_for));
-    if (exchange.status >= 200 && exchange.status <= 299) return std::move(exchange.answer);
+    if (exchange.status >= 200 && exchange.status <= 299) return exchange;
     Error error = vault::error_of_answer(*address_, call, exchange.status, exchange.answer);
     const std::string wanted = vault::region_in(exchange.answer);
     if (place_.region.empty() && !wanted.empty() && wanted != signed_for) {
@@ -209,6 +223,7 @@ class S3Bucket final : public vault::RemoteBucket {
         set(CURLOPT_QUICK_EXIT, 1L);  // else a timeout waits for a slow name server
     const CURLcode sent = ready ? DFS_CURL(curl_easy_perform)(exchange.easy) : CURLE_FAILED_INIT;
     DFS_CURL(curl_easy_getinfo)(exchange.easy, CURLINFO_RESPONSE_CODE, &exchange.status);
+    exchange.date_ms = date_of_answer(exchange.easy);
     long of_tunnel = 0;
     DFS_CURL(curl_easy_getinfo)(exchange.easy, CURLINFO_HTTP_CONNECTCODE, &of_tunnel);
     DFS_CURL(curl_easy_reset)(exchange.easy);

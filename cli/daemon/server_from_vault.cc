@@ -69,6 +69,7 @@ Result<VaultOrder> order_of(const FromVaultOptions& flags) {
     order.until_ms = moment->time_ms;
   }
   DFS_VALUE(order.kit, read_kit(flags.kit, flags.passphrase_file));
+  order.kit_access = order.kit.digest().access;
   DFS_CHECK(amend_kit(flags, order.kit));
   return order;
 }
@@ -87,14 +88,18 @@ Result<void> check_cluster_is_gone(VaultSource& source) {
                            "else stop its servers first"};
 }
 
+std::string timeline_lines(const std::vector<VaultTimeline>& all) {
+  std::string lines;
+  for (const VaultTimeline& each : all) lines += "\n  " + timeline_text(each);
+  return lines;
+}
+
 // The time of a point does not tell that it continues an early state.
 std::string timelines_text(const std::vector<VaultTimeline>& all, uint64_t taken) {
-  std::string text = "That point is of timeline " + std::to_string(taken) + ".";
+  const std::string text = "That point is of timeline " + std::to_string(taken) + ".";
   if (all.size() == 1) return text + "\n";
-  text += " The vault has several:\n";
-  for (const VaultTimeline& each : all) text += "  " + timeline_text(each) + "\n";
-  return text +
-         "A timeline lacks the later changes of the one that it continues. For an earlier "
+  return text + " The vault has several:" + timeline_lines(all) +
+         "\nA timeline lacks the later changes of the one that it continues. For an earlier "
          "timeline,\n"
          "begin with empty directories again, and give --vault-timeline NUMBER.\n";
 }
@@ -129,8 +134,8 @@ Result<void> load_head(const ServerPlan& plan, VaultSource& source) {
   const Member member{0, announced(head, raft_endpoint(head)), announced(head, head.listen),
                       to_hex(secure_random(kHeadUuidBytes))};
   const VaultRestore order{
-      kit.place, kit.key,   kit.cluster,   kit.sealing_keys(),    source.order.rehearses,
-      member,    wall_ms(), secure_random, machinery_of(settings)};
+      kit.place, kit.key,   kit.cluster,   kit.sealing_keys(),     source.order.rehearses,
+      member,    wall_ms(), secure_random, machinery_of(settings), source.order.kit_access};
   DFS_CHECK(restore_from_vault(order, source.store, source.reader, source.found, *data.disk,
                                *data.table));
   return {};
@@ -149,7 +154,11 @@ Result<server::VaultPoint> find_vault_point(ServerPlan& plan) {
   plan.vault = std::make_shared<VaultSource>(std::move(order));
   VaultSource& source = *plan.vault;
   Result<vault::FoundPoint> found =
-      source.reader.find(source.order.until_ms, source.order.timeline);
+      source.reader.choose(source.order.until_ms, source.order.timeline);
+  if (found.code() == Code::usage) {
+    DFS_VALUE(const std::vector<VaultTimeline> timelines, source.reader.timelines());
+    found.error().text += ":" + timeline_lines(timelines);
+  }
   if (found.code() == Code::denied) found.error().text += "; --vault-key-file takes another key";
   DFS_VALUE(source.found, std::move(found));
   if (!source.order.rehearses) DFS_CHECK(check_cluster_is_gone(source));

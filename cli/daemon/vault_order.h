@@ -15,7 +15,8 @@ struct VaultOrder {
   bool rehearses = false;
   std::string at = {};  // FromVaultOptions::choice()
   uint64_t timeline = 0;
-  DFS_FIELDS(kit, until_ms, rehearses, at, timeline)
+  std::string kit_access = {};  // as in KitDigest, before the flags have changed `kit`
+  DFS_FIELDS(kit, until_ms, rehearses, at, timeline, kit_access)
 };
 
 struct FromVaultOptions {

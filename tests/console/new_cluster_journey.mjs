@@ -206,6 +206,7 @@ async function sets_up_a_vault(person) {
     "URL of the S3 server": endpoint, "Access key of the bucket": access_key,
     "Secret key of the bucket": secret, "New passphrase for the kit": "far from the fire",
     "The same passphrase again": "far from the fire", "Passphrase of the saved kit": "another",
+    "Days to keep": "45",
   })) await page.getByLabel(label).fill(text);
   const kit = await person.downloaded(() => press(person, "Download the kit"));
   await page.getByLabel("The saved kit", { exact: true }).setInputFiles(kit);
@@ -216,6 +217,18 @@ async function sets_up_a_vault(person) {
   await press(person, "Start the vault");
   await person.text("Still to send");
   await look_at(person, "vault");
+  await page.getByText("Write a new kit").press("Enter");
+  for (const [label, text] of Object.entries({ "Access key of the bucket": access_key,
+    "Secret key of the bucket": secret, "New passphrase for the kit": "a new passphrase",
+    "The same passphrase again": "a new passphrase",
+    "Passphrase of the saved kit": "a new passphrase",
+  })) await page.getByLabel(label).fill(text);
+  const new_kit = await person.downloaded(() => press(person, "Download the kit"));
+  await page.getByLabel("The saved kit", { exact: true }).setInputFiles(new_kit);
+  await press(person, "Use this kit");
+  await page.getByRole("button", { name: "Use this kit" }).waitFor({ state: "hidden" });
+  const kept = async () => (await (await fetch("api/v1/cluster")).json()).vault.keep_ms;
+  assert.equal(await page.evaluate(kept), 45 * 86_400_000);
   const has_point = async () => (await (await fetch("api/v1/cluster")).json()).vault.point_index;
   while (!await page.evaluate(has_point)) await page.waitForTimeout(200);
   await press(person, "Look into the vault");

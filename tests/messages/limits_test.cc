@@ -519,6 +519,8 @@ TEST_SUITE("messages") {
     check(kVaultTextBytesMax, [](Text text) { return AddVault{{.proxy = text}}; });
     check(kVaultAuthoritiesBytesMax, [](Text text) { return AddVault{{.authorities = text}}; });
     check(kVaultTextBytesMax, [](Text text) { return AddVault{.key = {text}}; });
+    check(kKitDigestBytesMax, [](Text text) { return ConfirmKit{{.sealing_keys = {text}}}; });
+    check(kKitDigestBytesMax, [](Text text) { return ConfirmKit{{.access = text}}; });
     check(kVaultTextBytesMax, [](Text text) { return CheckVault{.key = {"key", Blob{text}}}; });
     check(kNameBytesMax, [](Text text) { return SetPoolVault{text}; });
     check(kVaultTextBytesMax, [](Text text) { return ListVaultPoints{text}; });

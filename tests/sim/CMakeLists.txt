@@ -173,6 +173,12 @@ dfs_test_suite(sim_vault
   everything/vault_restore_test.cc
   everything/vault_test.cc
   LIBS dfs_everything_simulation)
+dfs_test_suite(sim_kit
+  everything/census_changes_test.cc
+  vault/bucket_clock_test.cc
+  vault/forks_test.cc
+  vault/saved_kit_test.cc
+  LIBS dfs_everything_simulation)
 dfs_test_suite(sim_group
   group/simulation_test.cc
   LIBS dfs_group_simulation)

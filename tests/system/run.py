@@ -35,9 +35,9 @@ FILES = """
     passwords renewals gateway_log_ins http_forms teams outside_log_ins outside_entries people_walk
     homes gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
     mount_paths mount_holders mount_bytes exports mount_programs full_heads head_disks clocks
-    head_setbacks
+    head_setbacks owners vault_kits
     console transcripts pages mount_options deep_paths released_5b61899 test_script
-    released_f11e9cd released_908af0d two_systems slices building toolchain
+    released_f11e9cd released_908af0d released_ad0678c two_systems slices building toolchain
     manual_commands guide_pages reports
     s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_moving_objects
     s3_encryption s3_keys s3_named_policies s3_teams s3_server_key

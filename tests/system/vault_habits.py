@@ -3,6 +3,7 @@ import base64
 import http.server
 import select
 import socket
+import time
 import urllib.parse
 
 from s3_client import element
@@ -33,11 +34,15 @@ class QuietHandler(http.server.BaseHTTPRequestHandler):
 class BucketRequest(QuietHandler):
     is_kept = False
 
+    def date_time_string(self, _timestamp=None):
+        return super().date_time_string(time.time() - self.server.behind_seconds)
+
     def serve(self):
         bucket, url = self.server, urllib.parse.urlsplit(self.path)
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         key = url.path.removeprefix("/backup").lstrip("/")
         query = dict(urllib.parse.parse_qsl(url.query, keep_blank_values=True))
+        bucket.hears(self.headers)
         if self.command != "GET" and f"={READER}/" in self.headers["Authorization"]:
             return self.answer(*error(403, "AccessDenied"))
         answer = bucket.interferes(self.command, key, query) or (
@@ -58,6 +63,8 @@ class AwkwardBucket(LocalServer):
     def __init__(self, t, certificate=None):
         self.keys = {}  # None is a delete marker
         self.interferes = lambda method, key, query: None  # or an answer
+        self.hears = lambda headers: None
+        self.behind_seconds = 0  # its clock
         super().__init__(t, BucketRequest, certificate)
         self.address = self.server_address
 

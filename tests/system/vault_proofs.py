@@ -34,8 +34,11 @@ def a_server_from_the_past_spares_its_vault_and_a_restore_names_the_timelines(t)
     told = site.ctl("vault", "points").err
     check("it continues timeline 1" in told, f"vault points says: {told}")
     site.burn()
-    for flags, timeline, path in (((), 2, "/other"), (("--vault-timeline", "1"), 1, "/contract")):
-        drill = Site(t).restore(site.password, *vault.restoring, "--rehearse", *flags)
+    said = Site(t).refusal(*vault.restoring, wanted=2)
+    check("--vault-timeline" in said and "it continues timeline 1" in said, said)
+    for timeline, path in ((2, "/other"), (1, "/contract")):
+        drill = Site(t).restore(site.password, *vault.restoring, "--rehearse",
+                                "--vault-timeline", str(timeline))
         check(f"is of timeline {timeline}. The vault has several" in drill.said, drill.said)
         check_equal(drill.get_bytes(path), make_bytes(2 * MIB, timeline), path)
     for number, status in (("3", 3), ("first", 2)):

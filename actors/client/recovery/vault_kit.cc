@@ -143,6 +143,29 @@ Result<WrappingKey> key_of_kit(std::string_view passphrase, const SealedKit& sea
   return WrappingKey{0, std::move(hash.hash.bytes)};
 }
 
+// An empty place if the cluster has no vault.
+Task<Result<VaultPlace>> present_place(Client& client) {
+  DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
+  if (status.vault.role.empty()) co_return VaultPlace();
+  const GetVaultPlace request;
+  const Result<VaultPlaceReply> told = DFS_AWAIT(ask_monitor(client, request));
+  if (told) co_return told->place;
+  if (told.code() != Code::unsupported) co_return told.error();
+  co_return Error{Code::unsupported,
+                  "the heads are too old to tell the options of their vault; upgrade them first"};
+}
+
+void keep_options(VaultPlace& place, const VaultPlace& present) {
+  if (place.endpoint.empty()) place.endpoint = present.endpoint;
+  for (const auto option : {&VaultPlace::region, &VaultPlace::authorities, &VaultPlace::proxy}) {
+    if (place.*option == kNoVaultOption) {
+      (place.*option).clear();
+    } else if ((place.*option).empty()) {
+      place.*option = present.*option;
+    }
+  }
+}
+
 }  // namespace
 
 Result<std::string> kit_text(const VaultKit& kit, std::string_view passphrase,
@@ -207,6 +230,14 @@ bool is_kit_like(std::string_view text, const VaultKit& kit) {
          values["vault"] == std::vector{kit.place.address};
 }
 
+void keep_sealing_keys(VaultKit& kit, std::string_view text, std::string_view passphrase) {
+  const Result<VaultKit> former = open_kit(text, passphrase);
+  if (!former || !is_kit_like(text, kit)) return;
+  SealingKeys all = kit.sealing_keys();
+  all.learn(former->sealing_keys());
+  if (all.all().size() <= kSealingKeysMax) kit.set_sealing_keys(all);
+}
+
 Result<VaultKey> parse_vault_key(std::string_view text) {
   auto values = values_by_name(text);
   if (!values.contains("aws_access_key_id")) values = values_by_column(text);
@@ -227,6 +258,8 @@ Result<VaultKey> parse_vault_key(std::string_view text) {
 
 Task<Result<VaultKit>> try_vault(Client& client, AddVault trial, std::vector<std::string>* risks) {
   trial.dry_run = true;
+  DFS_AWAIT_VALUE(const VaultPlace present, present_place(client));
+  keep_options(trial.place, present);
   DFS_AWAIT_VALUE(const VaultChanged tried, ask_within(client, trial, kBucketTrialMax));
   if (tried.risks.empty() && !trial.place.proxy.empty()) {
     co_return Error{Code::unsupported, "a proxy needs newer heads; upgrade all heads first"};
@@ -239,12 +272,24 @@ Task<Result<VaultKit>> try_vault(Client& client, AddVault trial, std::vector<std
                      saved.keys.sealing_secret, saved.keys.sealing_ring};
 }
 
-Task<Result<void>> add_vault(Client& client, VaultKit kit, AddVault wanted) {
+Task<Result<void>> add_vault(Client& client, VaultKit kit, AddVault wanted,
+                             std::optional<bool> history) {
   wanted.place = kit.place;
   wanted.key = kit.key;
   wanted.cluster = kit.cluster;
+  DFS_AWAIT_VALUE(const ClusterStatus status, client.status());
+  wanted.history = history.value_or(status.vault.history);
+  const ConfirmKit saved{kit.digest(), true};
+  if (!wanted.dry_run) DFS_AWAIT_OK(announce_kit(client, saved));
   DFS_AWAIT_OK(ask_within(client, wanted, kBucketTrialMax));
   co_return Result<void>();
+}
+
+// An older leader keeps no record. After its upgrade, the health asks for the kit if it must.
+Task<Result<void>> announce_kit(Client& client, ConfirmKit request) {
+  const Result<VaultChanged> noted = DFS_AWAIT(ask_monitor(client, request));
+  if (noted || noted.code() == Code::unsupported) co_return Result<void>();
+  co_return noted.error();
 }
 
 }  // namespace dfs

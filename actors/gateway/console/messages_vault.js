@@ -42,6 +42,9 @@ export const vault_messages = {
   vault_remove: ["Stop the vault", "停用保险库"],
   vault_remove_text: ["The cluster saves no further change. The bucket keeps what it has.",
     "集群将不再保存后续更改。存储桶中已有的内容会保留。"],
+  vault_renew: ["Write a new kit", "生成新的恢复包"],
+  vault_renew_text: ["An empty field keeps its value. The word none ends a region, a proxy or a " +
+    "certificate.", "留空的字段保持原值。填写 none 可取消区域、代理或证书。"],
   vault_replaced: ["taken over", "已被接管"],
   vault_resume: ["Write the vault again", "恢复写入保险库"],
   vault_resume_text: ["The other cluster stops writing it. Its points stay for the kept time.",
@@ -57,4 +60,5 @@ export const vault_messages = {
   vault_test_passed: ["passed", "通过"],
   vault_text: ["A vault is a copy of the whole cluster in an S3 bucket somewhere else. It brings " +
     "the cluster back after a fire.", "保险库是整个集群在异地 S3 存储桶中的副本，可在火灾等灾难后恢复集群。"],
+  vault_use_kit: ["Use this kit", "使用此恢复包"],
 };

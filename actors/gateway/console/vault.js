@@ -24,7 +24,8 @@ export function vault_lag({ role, current, age_ms, point_index, doubt, unreadabl
 const secret_field = (name, label, more = {}) => input_field(name, label,
   { type: "password", autocomplete: "new-password", required: true, ...more });
 
-function set_up(stem, again) {
+// With a `present` vault, it writes a new kit. An empty field then keeps its value.
+function set_up(stem, again, present) {
   async function download({ passphrase_again, ...order }) {
     if (order.passphrase !== passphrase_again) throw new Error(t("vault_passphrases_differ"));
     const answer = await ask("POST", address("vault/kit"), { body: order });
@@ -38,17 +39,22 @@ function set_up(stem, again) {
   }
   async function begin({ kit, passphrase, days }) {
     if (kit.size > kit_bytes_max) throw new Error(t("vault_no_kit"));
-    await put(address("vault"), { kit: await kit.text(), passphrase, keep_ms: days * day_ms });
+    await put(address("vault"),
+      { kit: await kit.text(), passphrase, keep_ms: (days || 0) * day_ms });
     toast(t("vault_begun"));
     scrollTo(0, 0);  // the card shrinks
     again();
   }
   const needed = { required: true };
+  const begin_text = present ? t("vault_use_kit") : t("vault_begin");
   return [
     !isSecureContext && notice("weak", t("keys_plain_http")),
+    present && h("p", {}, t("vault_renew_text")),
     page_form(t("vault_download_kit"), [h("h3", {}, t("vault_first")),
-      input_field("address", t("vault_address"), { ...needed, placeholder: "s3://BUCKET/PREFIX" }),
-      input_field("endpoint", t("vault_endpoint"), { ...needed, placeholder: "https://HOST" }),
+      input_field("address", t("vault_address"),
+        { ...needed, placeholder: "s3://BUCKET/PREFIX", value: present?.address ?? "" }),
+      input_field("endpoint", t("vault_endpoint"),
+        { ...needed, placeholder: "https://HOST", value: present?.endpoint ?? "" }),
       input_field("access_key", t("vault_access_key"), needed),
       secret_field("secret_key", t("vault_secret_key")),
       h("details", {}, h("summary", {}, t("vault_more")), input_field("region", t("vault_region")),
@@ -58,11 +64,12 @@ function set_up(stem, again) {
         t("vault_passphrase_text")),
       secret_field("passphrase_again", t("vault_passphrase_again"))],
     [{ text: t("vault_download_kit"), look: "primary", send: download }]),
-    page_form(t("vault_begin"), [h("h3", {}, t("vault_second")),
+    page_form(begin_text, [h("h3", {}, t("vault_second")),
       field(t("vault_kit"), h("input", { type: "file", name: "kit", required: true })),
       secret_field("passphrase", t("vault_kit_passphrase")),
-      number_field("days", t("vault_days"), { ...needed, min: 1, max: 36_500, value: 30 })],
-    [{ text: t("vault_begin"), send: begin }]),
+      number_field("days", t("vault_days"),
+        { min: 1, max: 36_500, ...(present ? {} : { ...needed, value: 30 }) })],
+    [{ text: begin_text, send: begin }]),
   ];
 }
 
@@ -118,7 +125,8 @@ export function vault_card(vault, stem, again) {
     vault?.doubt && notice("bad", vault.doubt),
     !has_vault && vault?.doubt &&
       page_form(t("vault_needless"), [], [{ text: t("vault_needless"), send: do_without }]),
-    has_vault ? state_of(vault, again)
-      : h("details", {}, h("summary", {}, t("vault_set_up")),
-        h("div", { class: "rows" }, set_up(stem, again))));
+    has_vault && state_of(vault, again),
+    (!has_vault || vault.role === "writer") &&
+      h("details", {}, h("summary", {}, has_vault ? t("vault_renew") : t("vault_set_up")),
+        h("div", { class: "rows" }, set_up(stem, again, has_vault ? vault : null))));
 }

@@ -16,6 +16,12 @@ struct VaultRisksView {
   DFS_FIELDS(risks)
 };
 
+// The opposite default to that of VaultOrder. So the two agree only if the body has the field.
+struct VaultHistoryOrder {
+  bool history = true;
+  DFS_FIELDS(history)
+};
+
 }  // namespace
 
 Answered download_vault_kit(Call call) {
@@ -46,11 +52,16 @@ Answered put_vault(Call call) {
   const std::function<void()> open = [kit, order] { *kit = open_kit(order.kit, order.passphrase); };
   DFS_AWAIT_OK(run(call.client().bus(), open));
   if (!*kit) co_return Error{Code::invalid, kit->error().text};
-  const AddVault wanted{.keep_ms = order.keep_ms,
-                        .every_ms = order.every_ms,
-                        .patience_ms = order.patience_ms,
-                        .history = order.history};
-  DFS_AWAIT_OK(add_vault(call.client(), **kit, wanted));
+  DFS_CO_VALUE(const VaultHistoryOrder other, from_json<VaultHistoryOrder>(body));
+  const auto history = order.history == other.history ? std::optional(order.history) : std::nullopt;
+  AddVault wanted{.keep_ms = order.keep_ms,
+                  .every_ms = order.every_ms,
+                  .patience_ms = order.patience_ms,
+                  .dry_run = true};
+  // Any file may come. One that does not work must not count as the saved kit.
+  DFS_AWAIT_OK(add_vault(call.client(), **kit, wanted, history));
+  wanted.dry_run = false;
+  DFS_AWAIT_OK(add_vault(call.client(), **kit, wanted, history));
   DFS_AWAIT_VALUE(const ClusterStatus status, call.client().status());
   co_return json_response(status.vault);
 }

@@ -54,6 +54,7 @@ enum class Ailment : uint8_t {
   archive_old,
   vault_behind,
   vault_in_doubt,
+  kit_outdated,
   vault_damaged,
   vault_fetch_fails,
   vault_restoring,

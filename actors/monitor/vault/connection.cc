@@ -33,6 +33,14 @@ Blob wrap_vault_key(const VaultKey& key, const SealingKeys& secret, const Random
   return {wrap(key_of_keys(secret), kVaultKeyPurpose, encode(key), random)};
 }
 
+Result<VaultKey> unwrap_vault_key(const Blob& wrapped, const SealingKeys& secret) {
+  const Result<std::string> bare = unwrap(key_of_keys(secret), kVaultKeyPurpose, wrapped.bytes);
+  if (bare) return decode<VaultKey>(*bare);
+  return Error{Code::denied,
+               "the vault was made with another sealing.key; run dfsctl vault remove, and add a "
+               "vault with a new prefix"};
+}
+
 Result<std::shared_ptr<vault::Store>> VaultConnection::open_store(const VaultSettingsRow& settings,
                                                                   const VaultKey& key,
                                                                   bool writes) {
@@ -54,14 +62,7 @@ Result<OpenVault> VaultConnection::open() {
   DFS_VALUE(const VaultRow row, require_vault(rows));
   DFS_VALUE(auto settings, rows.require<VaultSettingsRow>(keys::kVaultSettings));
   if (const std::pair wanted(settings.key.bytes, row.role); !store_ || store_for_ != wanted) {
-    const Result<std::string> bare =
-        unwrap(key_of_keys(head_.settings.vault.secret), kVaultKeyPurpose, settings.key.bytes);
-    if (!bare) {
-      return Error{Code::denied,
-                   "the vault was made with another sealing.key; run dfsctl vault remove, and add "
-                   "a vault with a new prefix"};
-    }
-    DFS_VALUE(const VaultKey key, decode<VaultKey>(*bare));
+    DFS_VALUE(const VaultKey key, unwrap_vault_key(settings.key, head_.settings.vault.secret));
     DFS_VALUE(store_, open_store(settings, key, row.role == VaultRole::writer));
     store_for_ = wanted;
   }

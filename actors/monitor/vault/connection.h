@@ -29,6 +29,7 @@ struct OpenVault {
 
 // The key for the bucket, as VaultSettingsRow has it.
 Blob wrap_vault_key(const VaultKey& key, const SealingKeys& secret, const RandomBytes& random);
+Result<VaultKey> unwrap_vault_key(const Blob& wrapped, const SealingKeys& secret);
 
 class VaultConnection {
  public:

@@ -6,6 +6,8 @@ Task<Result<vault::NamePage>> Inspection::list(std::string prefix, std::string a
   (void)DFS_AWAIT(gate_.pass(0));
   const auto list_page = [prefix, after](vault::Store& store) { return store.list(prefix, after); };
   DFS_AWAIT_VALUE(vault::NamePage page, open.call(list_page));
+  bucket_ms = std::max(bucket_ms, page.now_ms);
+  for (const vault::KeyFacts& key : page.facts) bucket_ms = std::max(bucket_ms, key.written_ms);
   if (writes() && prefix == vault::kPoints)
     DFS_AWAIT_OK(connection_.confirm_points(&open, page.names));
   co_return page;

@@ -44,7 +44,8 @@ class Inspection {
   const Leadership& head;
   const OpenVault open;
   VaultCheck& found;
-  bool is_sample_bad = false;  // a key is damaged, although the list shows nothing wrong
+  std::optional<int64_t> bucket_ms;  // its clock has reached this time, as far as its lists tell
+  bool is_sample_bad = false;        // a key is damaged, although the list shows nothing wrong
 
  private:
   Task<void> count_read(uint64_t bytes);

@@ -101,7 +101,8 @@ Result<Done> note_writer(VersionedRows& rows, const NoteWriter& command) {
       return change_proof(rows, vault, [&](ProofRow& proof) { proof.harmed = rows.index(); });
     DFS_CHECK(change_proof(rows, vault, [&](ProofRow& proof) {
       proof.overrules = false;
-      if (command.writer != vault.writer && proof.origin.continues != vault.point)
+      const bool has_new_point = vault.point.index != 0 && proof.origin.continues != vault.point;
+      if (command.writer != vault.writer && has_new_point)
         proof.origin = {kTimelineOfClaim, vault.point};
     }));
     DFS_VALUE(const ClusterRow cluster, rows.require<ClusterRow>(keys::cluster()));

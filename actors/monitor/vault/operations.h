@@ -4,6 +4,7 @@
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "actors/monitor/vault/commands.h"
+#include "messages/cluster/vault_kit.h"
 
 namespace dfs {
 
@@ -13,6 +14,8 @@ Result<VaultChanged> remove_vault(VersionedRows& rows, const RemoveVault& reques
 Result<VaultChanged> resume_vault(VersionedRows& rows, const ResumeVault& request);
 Result<VaultChanged> set_pool_vault(VersionedRows& rows, const SetPoolVault& request);
 Result<Pruned> clear_vault(VersionedRows& rows, const ClearVault& command);
+Result<VaultPlaceReply> get_vault_place(Rows& rows, const GetVaultPlace& request,
+                                        const Requester& who);
 // `exists` if the cluster has a vault at another address.
 Result<void> check_same_vault(Rows& rows, const VaultPlace& place);
 // Times of 0 become those of the present vault, or the defaults. `invalid` if they do not fit.

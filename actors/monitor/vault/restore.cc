@@ -9,7 +9,9 @@
 #include "actors/monitor/tree/former_homes.h"
 #include "actors/monitor/vault/commands.h"
 #include "actors/monitor/vault/connection.h"
+#include "actors/monitor/vault/saved_kit.h"
 #include "actors/replica/section.h"
+#include "messages/crypto/kit_digest.h"
 #include "messages/encoding/hex.h"
 #include "messages/rebuild.h"
 
@@ -184,11 +186,14 @@ Result<Identity> restore_from_vault(const VaultRestore& order, vault::Store& sto
   leave.settings.key = wrap_vault_key(order.key, order.secret, order.random);
   leave.settings.token = own.token;
   leave.settings.begun_ms = order.now_ms;
+  NoteKit kit{digest_of_kit(order.place, order.key, order.secret)};
+  if (!order.kit_access.empty()) kit.kit.access = order.kit_access;
 
   NewIncarnation next{own.incarnation, found.point.incarnation, leave.cluster, order.head, 0,
                       random_number()};
   next.go_on = [&](const Impose& impose) -> Result<void> {
     DFS_CHECK(impose(leave));
+    DFS_CHECK(impose(kit));
     DFS_CHECK(mark_all_away(table, impose));
     DFS_CHECK(forget_lost_versions(table, impose));
     if (order.rehearses) DFS_CHECK(unset_webhooks(table, random_number(), impose));

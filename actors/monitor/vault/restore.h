@@ -20,6 +20,7 @@ struct VaultRestore {
   int64_t now_ms = 0;
   RandomBytes random;
   archive::Machinery machinery;
+  std::string kit_access = {};  // as in KitDigest; empty: the kit has `place` and `key`
 };
 
 // `reader` has found the point in `store`. Unless it rehearses, the new cluster writes the vault

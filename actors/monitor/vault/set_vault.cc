@@ -3,12 +3,29 @@
 
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/vault/operations.h"
+#include "actors/monitor/vault/saved_kit.h"
 #include "messages/cluster/jobs.h"
 #include "messages/feature_levels.h"
 
 namespace dfs {
 
 namespace {
+
+// The newest point of a vault that was removed. Its timeline goes on if the vault is added again.
+struct LastPointRow {
+  static constexpr bool kVersioned = false;
+  std::string address = {};
+  VaultPoint point = {};
+  DFS_FIELDS(address, point)
+};
+constexpr const char* kLastPointKey = "saved-last-point";
+
+Result<void> continue_timeline(VersionedRows& rows, const std::string& address) {
+  DFS_VALUE(const auto last, rows.get<LastPointRow>(kLastPointKey));
+  if (last && last->address == address)
+    rows.put(keys::kVaultProof, ProofRow{.origin = {kTimelineOfClaim, last->point}});
+  return {};
+}
 
 // The ledger has judged the objects by other rules.
 void walk_again(const VersionedRows& rows, VaultRow& vault) {
@@ -21,6 +38,12 @@ void take_time(uint64_t& own, uint64_t before, uint64_t usual) {
 }
 
 }  // namespace
+
+Result<VaultPlaceReply> get_vault_place(Rows& rows, const GetVaultPlace&, const Requester&) {
+  DFS_CHECK(require_vault(rows));
+  DFS_VALUE(auto settings, rows.require<VaultSettingsRow>(keys::kVaultSettings));
+  return VaultPlaceReply{std::move(settings.place)};
+}
 
 Result<void> check_same_vault(Rows& rows, const VaultPlace& place) {
   DFS_VALUE(const auto vault, vault_of(rows));
@@ -60,6 +83,7 @@ Result<VaultChanged> keep_vault(VersionedRows& rows, const KeepVault& command) {
   VaultRow vault = found.value_or(VaultRow{.checked_ms = rows.time_ms(), .stamps = stamps});
   if (!found || vault.history != command.history) walk_again(rows, vault);
   vault.history = command.history;
+  if (!found) DFS_CHECK(continue_timeline(rows, settings.place.address));
   // Another endpoint may lead to another bucket.
   if (found && settings.place.endpoint != before.place.endpoint) vault.claimed = 0;
   rows.note("vault-set", {{"address", settings.place.address},
@@ -99,6 +123,11 @@ Result<VaultChanged> remove_vault(VersionedRows& rows, const RemoveVault& reques
   if (rows.level() >= kFencingLevel) {
     rows.erase<ProofRow>(keys::kVaultProof);
     if (!request.confirmed) rows.put(keys::kVaultRemoved, RemovedVaultRow{settings.place.address});
+  }
+  if (rows.level() >= kSafeDefaultsLevel) {
+    rows.erase<KitRow>(keys::kVaultKit);
+    if (vault.point.index != 0)
+      rows.put(kLastPointKey, LastPointRow{settings.place.address, vault.point});
   }
   rows.erase<TaskRow>(keys::task(job::kVault.id));  // a paused job would not erase the other rows
   rows.note("vault-removed", {{"address", settings.place.address}});

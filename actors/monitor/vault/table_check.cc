@@ -69,7 +69,10 @@ Task<Result<void>> TableCheck::list_points() {
     DFS_CO_VALUE(const auto row, Rows(head_.table).get<PointRow>(keys::own_point(*point)));
     const uint64_t size = row ? row->stored_bytes : 0;
     const bool has_other_size = size != 0 && names.facts().size.value_or(size) != size;
-    points_.push_back({*point, true, false, has_other_size || looks_bad(names.facts())});
+    points_.push_back({.name = *point,
+                       .is_listed = true,
+                       .is_suspect = has_other_size || looks_bad(names.facts()),
+                       .written_ms = names.facts().written_ms});
   }
 }
 

@@ -14,7 +14,8 @@ struct JudgedPoint {
   bool is_promised = false;  // the log says that the bucket has taken it
   bool is_suspect = false;   // the list lacks it, or shows another size
   bool is_lost = false;
-  LogIndex base = 0;  // of its chain; 0: it is lost or was pruned
+  LogIndex base = 0;                       // of its chain; 0: it is lost or was pruned
+  std::optional<int64_t> written_ms = {};  // by the clock of the bucket
 };
 
 class TableCheck {

@@ -8,6 +8,14 @@ namespace {
 
 constexpr size_t kTableKeysAtOnce = 1000;  // are deleted together
 constexpr Duration kClockStepsIgnored = std::chrono::hours(24);
+constexpr int64_t kBucketTickMs = 1000;  // a bucket tells whole seconds
+
+// The clocks of the heads may be ahead now, or may have been behind when they dated the point.
+bool is_young_in_bucket(const JudgedPoint& point, std::optional<int64_t> bucket_ms,
+                        int64_t keep_ms) {
+  const int64_t written_ms = point.written_ms.value_or(point.name.time_ms);
+  return bucket_ms && written_ms > *bucket_ms + kBucketTickMs - keep_ms;
+}
 
 }  // namespace
 
@@ -31,16 +39,27 @@ JudgedPoint TablePrune::newest_old_point() {
     return {};
   }
   const VaultSettingsRow& settings = inspection_.open.settings;
-  const int64_t old_ms =
-      head_.replica.steady_ms(kClockStepsIgnored) - static_cast<int64_t>(settings.keep_ms);
+  const auto keep_ms = static_cast<int64_t>(settings.keep_ms);
+  const int64_t old_ms = head_.replica.steady_ms(kClockStepsIgnored) - keep_ms;
   // After a late restore all points are old, and the newest one may be the work of an attacker.
-  if (old_ms < settings.begun_ms) return {};
+  if (old_ms < settings.begun_ms || is_restore_young(keep_ms)) return {};
   JudgedPoint newest;
   for (const JudgedPoint& point : points_) {
-    if (point.name.time_ms > old_ms) break;
+    if (point.name.time_ms > old_ms || is_young_in_bucket(point, inspection_.bucket_ms, keep_ms))
+      break;
     if (point.base != 0) newest = point;
   }
   return newest;
+}
+
+// By the clock of the bucket, a restore or a resume is as old as the first point of its timeline.
+bool TablePrune::is_restore_young(int64_t keep_ms) const {
+  const std::string& cause = inspection_.open.proof.origin.cause;
+  if (!inspection_.bucket_ms || (cause != kTimelineOfRestore && cause != kTimelineOfResume))
+    return false;
+  const auto first = std::ranges::find(points_, inspection_.open.row.writer,
+                                       [](const JudgedPoint& each) { return each.name.writer; });
+  return first == points_.end() || is_young_in_bucket(*first, inspection_.bucket_ms, keep_ms);
 }
 
 // This comes first, or the next check would miss these points.

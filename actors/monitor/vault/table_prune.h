@@ -16,6 +16,7 @@ class TablePrune {
 
  private:
   JudgedPoint newest_old_point();
+  bool is_restore_young(int64_t keep_ms) const;
   Task<Result<void>> forget_points_before(VaultPoint floor);
   Task<Result<void>> remove_points_before(VaultPoint floor);
   Task<Result<void>> remove_heads();

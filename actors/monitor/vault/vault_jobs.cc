@@ -3,8 +3,10 @@
 #include "actors/monitor/cluster/pool_room.h"
 #include "actors/monitor/rows/sealing_row.h"
 #include "actors/monitor/vault/doubts.h"
+#include "actors/monitor/vault/saved_kit.h"
 #include "actors/monitor/vault/shapes.h"
 #include "messages/clocks.h"
+#include "messages/feature_levels.h"
 
 namespace dfs {
 
@@ -163,6 +165,11 @@ Result<SymptomList> VaultJobs::add_to(Rows& rows, ClusterStatus& status) const {
   DFS_VALUE(status.vault, status_of(rows, row));
   DFS_VALUE(const ShapesRow shapes, shapes_of(rows));
   SymptomList found = ailments_of(status.vault, status.heads.leader);
+  if (status.vault.role == kVaultWriter && status.vault.doubt.empty() &&
+      world_.head.cluster.level() >= kSafeDefaultsLevel) {
+    DFS_VALUE(status.vault.doubt, doubt_about_kit(rows, world_.head.settings.vault.secret));
+    if (!status.vault.doubt.empty()) found.push_back({Ailment::kit_outdated, status.vault.doubt});
+  }
   const auto warn = [&found](Ailment ailment, std::string text) {
     found.push_back({ailment, std::move(text), ToldAs::warning});
   };

@@ -26,7 +26,7 @@ struct OpenedKit {
 
 Result<OpenedKit> open_present_kit(const SealingOptions& options, const VaultStatus& vault) {
   if (options.kit.empty()) {
-    if (vault.role != kVaultWriter) return OpenedKit();
+    if (vault.role.empty() || vault.role == kVaultRehearsal) return OpenedKit();
     return Error{Code::usage,
                  "the cluster has a vault, and its kit needs the new key; add --kit FILE"};
   }
@@ -63,7 +63,11 @@ Result<void> save_and_change(Context& context, const SealingOptions& options) {
     return {Code::invalid, options.kit + " is the kit of another cluster"};
   DFS_CHECK(write_key_copy(options.path, saved));
   opened.kit.set_sealing_keys(keys);
-  if (!options.kit.empty()) DFS_CHECK(write_kit(options.kit, opened.kit, opened.passphrase));
+  if (!options.kit.empty()) {
+    DFS_CHECK(write_kit(options.kit, opened.kit, opened.passphrase));
+    DFS_CHECK(session.run<void>(
+        [&](Client& client) { return announce_kit(client, {opened.kit.digest()}); }));
+  }
   DFS_VALUE(const SavedKeys written, read_key_copy(options.path));
   DFS_CHECK(session.run<void>(
       [&](Client& client) { return change_sealing_key(client, sealing_keys_of(written.keys)); }));

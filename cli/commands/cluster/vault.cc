@@ -9,6 +9,7 @@
 #include "cli/local/kit_file.h"
 #include "cli/views/timeline_view.h"
 #include "cli/views/vault_view.h"
+#include "messages/cluster/vault_kit.h"
 
 namespace dfs::cli {
 
@@ -61,7 +62,10 @@ Task<Result<ClusterStatus>> await_vault(Client& client, Context* context) {
   std::string told;
   while (status.vault.role == kVaultWriter) {
     const VaultStatus& vault = status.vault;
-    const bool has_all = vault.current || (vault.point_index >= wanted && vault.doubt.empty());
+    // No wait renews a kit. The status at the end tells of it.
+    const bool is_sound = vault.doubt.empty() ||
+                          std::ranges::contains(status.findings, kKitOutdated, &HealthFinding::id);
+    const bool has_all = vault.current || (vault.point_index >= wanted && is_sound);
     if (has_all && vault.away_objects == 0) break;
     const std::string& why = vault.trouble.empty() ? vault.doubt : vault.trouble;
     if (std::exchange(told, why) != why && !told.empty()) {

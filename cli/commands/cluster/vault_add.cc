@@ -1,5 +1,6 @@
-// vault add
+// vault add, check-kit
 
+#include "actors/client/ask.h"
 #include "broker/quantities.h"
 #include "broker/text_file.h"
 #include "cli/commands/cluster/vault_group.h"
@@ -12,6 +13,7 @@ namespace {
 
 struct VaultAddOptions {
   AddVault request;
+  std::optional<bool> history;
   std::string key_file;
   std::string ca_file;
   std::string kit;
@@ -24,16 +26,20 @@ Result<VaultKit> set_vault_up(Context& context, const VaultAddOptions& options,
   AddVault trial = options.request;
   DFS_CHECK(check_place_of_key_copy(options.kit));
   DFS_VALUE(trial.key, read_vault_key(options.key_file));
-  if (!options.ca_file.empty()) {
+  if (options.ca_file == kNoVaultOption) {
+    trial.place.authorities = kNoVaultOption;
+  } else if (!options.ca_file.empty()) {
     DFS_VALUE(trial.place.authorities, read_text_file(options.ca_file));
   }
   if (const char* why = trial.invalid()) return Error{Code::usage, why};
   DFS_VALUE(VaultKit kit, context.session().run<VaultKit>(
                               [&](Client& client) { return try_vault(client, trial, &risks); }));
   DFS_VALUE(const std::string passphrase, read_passphrase(options.passphrase_file, true));
+  if (const Result<std::string> former = read_text_file(options.kit))
+    keep_sealing_keys(kit, *former, passphrase);
   DFS_CHECK(write_kit(options.kit, kit, passphrase));
   DFS_CHECK(context.session().run<void>(
-      [&](Client& client) { return add_vault(client, kit, options.request); }));
+      [&](Client& client) { return add_vault(client, kit, options.request, options.history); }));
   return kit;
 }
 
@@ -53,6 +59,23 @@ int vault_add(Context& context, const VaultAddOptions& options) {
                 " and its passphrase; keep both in another building");
   if (!risks.empty()) context.print("this bucket does not protect against");
   for (const std::string& risk : risks) context.print("  - " + risk);
+  return context.status();
+}
+
+struct KitCheckOptions {
+  std::string kit;
+  std::string passphrase_file;
+};
+
+int vault_check_kit(Context& context, const KitCheckOptions& options) {
+  const Result<VaultKit> kit = read_kit(options.kit, options.passphrase_file);
+  if (!kit) return context.fail("", kit.error());
+  const auto confirmed = context.session().run<VaultChanged>(
+      [&](Client& client) { return ask_monitor(client, ConfirmKit{kit->digest()}); });
+  if (!confirmed) return context.fail("", confirmed.error());
+  context.print(context.json()
+                    ? JsonLine().add("command", context.command).add("kit", options.kit).str()
+                    : context.shown(options.kit) + " opens the points that the cluster writes");
   return context.status();
 }
 
@@ -78,7 +101,8 @@ void declare_vault_add(Command vault) {
   VaultAddOptions& options = add.runs(vault_add);
   AddVault& request = options.request;
   add.option("ADDRESS", request.place.address, "s3://BUCKET/PREFIX").required();
-  add.option("--endpoint", request.place.endpoint, "the URL of the S3 server").required();
+  add.option("--endpoint", request.place.endpoint,
+             "the URL of the S3 server; a new vault needs it");
   add.option("--key-file", options.key_file, "an AWS profile, or Amazon's CSV file").required();
   add.option("--kit", options.kit, "the local file to write; a restore needs it").required();
   add.option("--passphrase-file", options.passphrase_file, "for the kit; without it, it asks");
@@ -88,8 +112,19 @@ void declare_vault_add(Command vault) {
   add_vault_time(add, "--keep", request.keep_ms, "how far back a restore can go; 30d");
   add_vault_time(add, "--every", request.every_ms, "the least time between two points; 1m");
   add_vault_time(add, "--patience", request.patience_ms, "a longer delay spoils the health; 1h");
-  add.flag("--history", request.history, "also send content that only former versions have");
-  add.notes("Run it again with the same address to change the key or the settings.");
+  add.flag(
+      "--history", [&options] { options.history = true; },
+      "also send content that only former versions have");
+  add.flag(
+      "--no-history", [&options] { options.history = false; }, "stop that");
+  add.notes(
+      "Run it again to change the key or an option; the others stay. The value none ends one.");
+
+  Command check = vault.add("check-kit", "check that a saved kit opens new points",
+                            {"dfsctl vault check-kit /safe/zdfs.kit"});
+  KitCheckOptions& checked = check.runs(vault_check_kit);
+  check.option("FILE", checked.kit, "the kit").required();
+  check.option("--passphrase-file", checked.passphrase_file, "for the kit; without it, it asks");
 }
 
 }  // namespace dfs::cli

@@ -191,7 +191,8 @@ class ServerPod {
     command.push_back("--welcome-file=" + founding_file());
     command.push_back("--secrets-dir=" + first_secrets());
     if (start == Start::restore) {
-      DFS_CHECK(copy_keys(options_.vault, kVaultCopy));
+      DFS_VALUE(SecretData vault, copy_keys(options_.vault, kVaultCopy));
+      if (!vault["timeline"].empty()) command.push_back("--vault-timeline=" + vault["timeline"]);
       command.insert(command.end(), {"--from-vault=" + kVaultCopy + "/kit",
                                      "--passphrase-file=" + kVaultCopy + "/passphrase"});
     }

@@ -43,7 +43,7 @@ Result<void> VaultKeeper::follow() {
   DFS_VALUE(const Credentials admin, admin_credentials(api_, release_));
   DFS_VALUE(SessionSettings settings, session_settings(admin));
   Session session(std::move(settings));
-  DFS_VALUE(const VaultKit kit,
+  DFS_VALUE(VaultKit kit,
             session.run<VaultKit>([&](Client& client) { return try_vault(client, request); }));
 
   const std::string passphrase = given.at("passphrase");
@@ -51,6 +51,7 @@ Result<void> VaultKeeper::follow() {
     return {Code::exists, "the Secret " + name +
                               " has the kit of another vault; save it elsewhere, and delete it"};
   }
+  if (stored) keep_sealing_keys(kit, (*stored)["kit"], passphrase);
   const Result<VaultKit> former = stored ? open_kit((*stored)["kit"], passphrase) : stored.error();
   if (!former || encode(*former) != encode(kit)) {
     DFS_VALUE(const std::string text, kit_text(kit, passphrase));
@@ -59,7 +60,8 @@ Result<void> VaultKeeper::follow() {
     log_event(Level::warn, "server", "keep a copy of the vault's kit in another building",
               {{"in", name}});
   }
-  DFS_CHECK(session.run<void>([&](Client& client) { return add_vault(client, kit, request); }));
+  DFS_CHECK(session.run<void>(
+      [&](Client& client) { return add_vault(client, kit, request, std::nullopt); }));
   applied_ = std::move(given);
   return {};
 }

@@ -79,10 +79,11 @@ const std::set<Type> kServedForMaintenance = {ListTroubledFiles::kType, AcceptLo
                                               Type::MaintainNode,       Type::RetirePool,
                                               FenceMounts::kType,       BecomeSoleWriter::kType};
 const std::set<Type> kServedForVault = {
-    Type::AddVault,           Type::RemoveVault,        Type::SetPoolVault,
-    Type::ListVaultPoints,    Type::CheckVault,         Type::FetchObjects,
-    ResumeVault::kType,       ListVaultFiles::kType,    RestoreFromVault::kType,
-    ListVaultRestores::kType, CancelVaultRestore::kType};
+    Type::AddVault,           Type::RemoveVault,         Type::SetPoolVault,
+    Type::ListVaultPoints,    Type::CheckVault,          Type::FetchObjects,
+    ResumeVault::kType,       ListVaultFiles::kType,     RestoreFromVault::kType,
+    ListVaultRestores::kType, CancelVaultRestore::kType, ConfirmKit::kType,
+    GetVaultPlace::kType};
 const std::set<Type> kServedForRescues = {FindFork::kType,     CompareRescue::kType,
                                           CommitRescue::kType, NoteRescue::kType,
                                           CallHead::kType,     RetireHead::kType};

@@ -37,6 +37,16 @@ struct AnswerRig {
 }  // namespace
 
 TEST_SUITE("vault") {
+  TEST_CASE_FIXTURE(AnswerRig, "a list may tell when each key was written") {
+    const Result<NamePage> page =
+        list(key("p/o/1", in("LastModified", "1970-01-02T00:00:03.456Z")) +
+             key("p/o/2", in("LastModified", "yesterday")) + key("p/o/3"));
+    REQUIRE(page.ok());
+    CHECK(page->facts[0].written_ms == 86'403'000);
+    CHECK_FALSE(page->facts[1].written_ms);
+    CHECK_FALSE(page->facts[2].written_ms);
+  }
+
   TEST_CASE_FIXTURE(AnswerRig, "only the server's own word makes a key missing") {
     CHECK(error("GET", 404, "NoSuchKey").code == Code::not_found);
     CHECK(error("GET", 404, "NoSuchKey", "a & b").code == Code::not_found);

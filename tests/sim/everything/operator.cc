@@ -8,6 +8,7 @@
 #include "messages/cluster/moves.h"
 #include "messages/cluster/space.h"
 #include "messages/crypto/join_token.h"
+#include "tests/sim/vault/operator_kit.h"
 
 namespace dfs::sim::everything {
 
@@ -47,7 +48,9 @@ Task<void> Operator::keep_changing_key() {
   for (int change = 0; change < 3; ++change) {
     DFS_AWAIT(sleep(stage_.client().bus(), random_.between(Duration(0), stage_.scenario.work / 2)));
     stage_.saved_keys.use(hash_of_token(std::to_string(random_.next())));
-    const Result<void> done = DFS_AWAIT(change_sealing_key(stage_.client(), stage_.saved_keys));
+    Result<void> done;
+    if (stage_.scenario.vault) done = DFS_AWAIT(show_kit(stage_.client(), stage_.saved_keys));
+    if (done) done = DFS_AWAIT(change_sealing_key(stage_.client(), stage_.saved_keys));
     stage_.tell("operator", "a new sealing key: " + (done ? "done" : done.error().describe()));
     if (!done) continue;
     stage_.count("operator: change the sealing key");

@@ -19,6 +19,7 @@
 #include "tests/sim/everything/vault_ordeal.h"
 #include "tests/sim/mounts/audit.h"
 #include "tests/sim/nemesis.h"
+#include "tests/sim/vault/operator_kit.h"
 
 namespace dfs::sim::everything {
 
@@ -237,7 +238,10 @@ class Run {
     disaster.strike(era_->cluster_id, backup);
     if (!end_harms()) return false;
     era_ = nullptr;
-    return disaster.restore() && settle_heads() && check_promises() &&
+    if (!disaster.restore()) return false;
+    if (drill_ && !stage_.must("showing the kit", show_kit(stage_.client(), stage_.saved_keys)))
+      return false;
+    return settle_heads() && check_promises() &&
            stage_.must("clearing the rubble", disaster.clear_rubble()) && note_safe_point();
   }
 

@@ -7,6 +7,7 @@
 #include "actors/server/ports.h"
 #include "messages/encoding/hex.h"
 #include "tests/sim/servers/episodes.h"
+#include "tests/sim/vault/operator_kit.h"
 
 namespace dfs::sim::servers {
 
@@ -175,6 +176,8 @@ Result<void> change_keys(Site& site, Users&) {
   const HeadKeys fresh = draw_keys(site.world);
   DFS_VALUE(site.saved_keys,
             site.await(plan_sealing_change(site.client(), fresh.sealing_secret.bytes, {})));
+  if (site.scenario.has_vault)
+    DFS_CHECK(site.await(show_kit(site.client(), sealing_keys_of(site.saved_keys.keys))));
   site.world.after(site.random.between(0s, 20s), [&machine = site.victim()] {
     machine.power_off();
     machine.power_on();

@@ -174,6 +174,7 @@ vault::NamePage SimBucket::list(const vault::NameQuery& query, const BucketHabit
     if (change->name >= from) sizes[change->name] = change->former_size;
   }
   vault::NamePage page;
+  if (shown.tells_date) page.now_ms = now_ms() / 1000 * 1000;
   for (const auto& [name, size] : sizes) {
     if (!name.starts_with(query.prefix)) break;
     if (!size && !shown.keeps_markers) continue;
@@ -184,6 +185,9 @@ vault::NamePage SimBucket::list(const vault::NameQuery& query, const BucketHabit
     if (!size) continue;
     page.names.emplace_back(name);
     page.facts.push_back({size, archived.contains(page.names.back())});
+    const auto written = written_ms_.find(page.names.back());
+    if (shown.dates_keys && written != written_ms_.end())
+      page.facts.back().written_ms = written->second / 1000 * 1000;
   }
   return page;
 }

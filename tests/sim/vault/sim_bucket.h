@@ -29,6 +29,8 @@ struct BucketHabits {
   bool hides_missing = false;  // 403 for a missing key; the lists of such providers never lag
   bool never_replaces = false;
   int64_t retention_ms = 0;  // so long, it neither replaces nor deletes a new key
+  bool tells_date = true;    // a list has the time of the answer
+  bool dates_keys = true;    // and the time at which each key was written
 
   static BucketHabits draw(Random& random);
   std::string describe() const;
