@@ -57,13 +57,14 @@ struct InodeInfo {
   bool unfinished = false;  // its writer may still amend this version
   uint64_t replaced = 0;    // the last version that took the place of all content, as a put does
   bool has_rules = false;   // a rule applies that mounts do not know, so only the heads judge
+  uint32_t stamp = 0;       // without a checksum, it tells equal versions of two timelines apart
   // For a copy without the list.
   uint32_t plain_mode() const { return mode & ~list_bits; }
   static constexpr size_t kFieldsWrittenAlways = 29;
   DFS_FIELDS(ino, type, mode, uid, gid, size, links, created_ms, modified_ms, version, crc32c,
              object, block_bytes, pool, has_acl, encrypted, crc32c_known, target, modified_ns,
              changed_ms, mode_known, has_xattrs, list_bits, accessed_ns, device, holes, sliced,
-             unfinished, replaced, has_rules)
+             unfinished, replaced, has_rules, stamp)
 };
 
 }  // namespace dfs

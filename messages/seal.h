@@ -52,8 +52,8 @@ struct Seal {
   Cipher cipher = Cipher::none;
   Blob key = {};        // the object's, wrapped with its pool's
   uint32_t crc32c = 0;  // of all that is stored; the file's own is of its content
-  // Not 0: key and parts are bound to this number, and not to that of the object. Content with a
-  // customer's key has it when it has come back from the vault.
+  // Not 0: key and parts are bound to this number, and not to that of the object. Content may have
+  // it when it has come back from the vault.
   ObjectId made_for = 0;
   bool framed = false;
   Compression compression = {};  // also without a cipher

@@ -237,6 +237,7 @@ dfs_library(dfs_monitor
   settings/role_users.cc
   settings/setting_requests.cc
   tallies/object_uses.cc
+  tallies/predecessors.cc
   tallies/savings.cc
   tallies/space_report.cc
   tallies/tallies.cc
@@ -284,6 +285,7 @@ dfs_library(dfs_monitor
   vault/doubts.cc
   vault/errands.cc
   vault/fetcher.cc
+  vault/heal_operations.cc
   vault/inspection.cc
   vault/lag_watch.cc
   vault/loss_search.cc
@@ -292,6 +294,7 @@ dfs_library(dfs_monitor
   vault/object_sender.cc
   vault/point_maker.cc
   vault/point_table.cc
+  vault/predecessor_fetch.cc
   vault/restore.cc
   vault/saved_kit.cc
   vault/self_rehearsal.cc
@@ -324,6 +327,7 @@ dfs_library(dfs_monitor
   retrieval/point_cache.cc
   retrieval/point_content.cc
   retrieval/point_walk.cc
+  retrieval/read_proof.cc
   retrieval/restore_run.cc
   retrieval/retriever.cc
   retrieval/strangers.cc

@@ -449,6 +449,8 @@ constexpr OperationRow kRows[] = {
     log_only<PlanPoint, plan_point, kFencingLevel>(kLeavesDirectories),
     log_only<NoteRehearsed, note_rehearsed, kFencingLevel>(kLeavesDirectories),
     log_only<NoteHealed, note_healed, kFencingLevel>(kLeavesDirectories),
+    log_only<HealSuccessor, heal_successor, kSafeDefaultsLevel>(kLeavesDirectories),
+    log_only<HealMembers, heal_members, kSafeDefaultsLevel>(kLeavesDirectories),
     log_only<WalkForVault, walk_for_vault, kServersLevel>(kLeavesDirectories),
     log_only<NoteSent, note_sent, kServersLevel>(kLeavesDirectories),
     log_only<NoteChain, note_chain, kServersLevel>(kLeavesDirectories),

@@ -576,8 +576,8 @@ class Client:
         """A range of the bytes that an object had before any encryption."""
         how, seal, wanted = view["seal"], None, slice(None)
         if how["cipher"]:
-            seal = _Seal(page["path"], how["cipher"], how["key"], view["layout"]["object"],
-                         how.get("framed", False))
+            number = how.get("made_for") or view["layout"]["object"]
+            seal = _Seal(page["path"], how["cipher"], how["key"], number, how.get("framed", False))
             begin, end, wanted = seal.place(begin, end, view["size"])
         cuts = [begin, *range(begin - begin % PART_BYTES + PART_BYTES, end, PART_BYTES), end]
         return b"".join(self._read_stored(page, view, first, last - first, seal)

@@ -110,6 +110,7 @@ dfs_library(dfs_everything_simulation
   everything/vault_drill.cc
   everything/vault_ordeal.cc
   vault/point_needs.cc
+  vault/restore_ordeal.cc
   vault/vault_watch.cc)
 target_link_libraries(dfs_everything_simulation PUBLIC dfs_sim_bucket dfs_simulation)
 
@@ -172,6 +173,7 @@ dfs_test_suite(sim_vault
   everything/formats_test.cc
   everything/vault_restore_test.cc
   everything/vault_test.cc
+  vault/restore_proofs_test.cc
   LIBS dfs_everything_simulation)
 dfs_test_suite(sim_kit
   everything/census_changes_test.cc

@@ -128,6 +128,7 @@ Showing showing_of(const HttpRequest& request) {
 std::string etag_of(const InodeInfo& info) {
   char crc[16] = "";
   if (info.crc32c_known) std::snprintf(crc, sizeof crc, "-%08x", info.crc32c);
+  if (info.stamp != 0) std::snprintf(crc, sizeof crc, "-s%08x", info.stamp);
   return "\"" + std::to_string(info.ino) + "-" + std::to_string(info.version) + crc + "\"";
 }
 

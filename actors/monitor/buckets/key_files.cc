@@ -65,7 +65,8 @@ std::string id_of(const VersionedRows& rows, uint64_t number) {
 std::string etag_of(const Found& file) {
   if (!file.inode.etag.empty()) return file.inode.etag;
   if (file.inode.size == 0) return "d41d8cd98f00b204e9800998ecf8427e";  // MD5 of no bytes
-  return hex_digits(file.ino) + hex_digits(file.inode.version) + "-1";
+  const uint64_t version = file.inode.version ^ (uint64_t{file.inode.stamp} << 32);
+  return hex_digits(file.ino) + hex_digits(version) + "-1";
 }
 
 bool is_directory_key(const InodeRow& inode) {

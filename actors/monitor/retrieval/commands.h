@@ -41,7 +41,8 @@ struct KeepRetrieved {
   uint64_t number = 0;
   std::vector<RetrievedObject> objects = {};
   std::vector<StoredPack> packs = {};  // at most one
-  DFS_NUMBERED_MESSAGE(KeepRetrieved, 981, number, objects, packs)
+  uint64_t healed_bytes = 0;           // of living objects that the restore has healed
+  DFS_NUMBERED_MESSAGE(KeepRetrieved, 981, number, objects, packs, healed_bytes)
 };
 
 enum class RetrievalPhase : uint8_t { tree = 1, buckets = 2, versions = 3 };
@@ -88,8 +89,9 @@ struct RetrievedItem {
   RetrievedVersion version = {};
   std::string missed = {};  // not empty: why it does not come
   std::vector<std::string> notes = {};
+  bool mends = false;  // the cluster has this file or version, but cannot read its content
   static constexpr size_t kFieldsWrittenAlways = 4;
-  DFS_FIELDS(kind, path, ino, inode, xattrs, sealed, row, version, missed, notes)
+  DFS_FIELDS(kind, path, ino, inode, xattrs, sealed, row, version, missed, notes, mends)
 };
 
 // Puts the next items into the tree. `unavailable`: the leader must look at them again.

@@ -8,6 +8,10 @@
 #include "actors/monitor/retrieval/point_content.h"
 #include "actors/monitor/secrets/pool_keys.h"
 
+namespace dfs {
+class Fetcher;
+}
+
 namespace dfs::retrieval {
 
 // All of it outlives the job.
@@ -19,6 +23,7 @@ struct RetrievalWorld {
   const PoolKeys& pool_keys;
   UploadKeeper& uploads;
   VaultConnection& connection;
+  Fetcher& fetcher;
 };
 
 struct RetrievalContext : RetrievalWorld {
@@ -32,7 +37,15 @@ struct RetrievalContext : RetrievalWorld {
     Rows rows(head.table);
     return running_order(rows, number);
   }
+  // Awaited before so many bytes move. It also returns when the restore has ended.
+  Task<void> pass_gate(uint64_t bytes) const {
+    const std::function<bool()> has_ended = [this] { return !order(); };
+    (void)DFS_AWAIT(gate.pass(bytes, has_ended));
+  }
 };
+
+// A restore remembers of about so many objects that they are readable, or damaged in the vault.
+inline constexpr size_t kRememberedObjectsMax = 1 << 18;
 
 // So many items or objects, and about so many bytes, go into one log entry.
 inline constexpr size_t kEntryItemsMax = 128;

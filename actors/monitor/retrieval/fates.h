@@ -12,13 +12,16 @@ Result<Found> file_of(const RetrievedItem& item);
 bool is_made_for(const OrderRow& order, const Found& present, const InodeRow& former);
 // The same for any restore, also an earlier one.
 bool has_come_back(const Found& present, const Found& former);
-bool has_same_content(const Found& present, const Found& former);
+// As InodeRow::stamp. For older content, the last change of its row stands in.
+uint32_t stamp_of_content(const InodeRow& file);
+bool has_same_content(const OrderRow& order, const Found& present, const Found& former);
 
 struct FileFate {
   Place place;
   bool stays = false;              // what has the name now
   bool is_same = false;            // it is as in the point
   std::optional<Place> twin = {};  // another name of the file is there
+  std::optional<Found> kept = {};  // what stays, or the twin, if it has the content of the point
 };
 Result<FileFate> fate_of_file(Rows& rows, const OrderRow& order, const RetrievedItem& item);
 
@@ -31,6 +34,8 @@ enum class VersionFate : uint8_t {
   own_id,
   new_id,  // this timeline has used its sequence, or will use it
 };
-Result<VersionFate> fate_of_version(Rows& rows, const OrderRow& order, const RetrievedItem& item);
+// With `is_there`, it puts the living version into `kept`.
+Result<VersionFate> fate_of_version(Rows& rows, const OrderRow& order, const RetrievedItem& item,
+                                    KeyVersion* kept = nullptr);
 
 }  // namespace dfs::retrieval

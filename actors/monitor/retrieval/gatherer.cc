@@ -27,8 +27,12 @@ PackEntry entry_for(const PointObject& object, const Slice& slice, PackEntry fil
 
 }  // namespace
 
-Gatherer::Gatherer(const RetrievalContext& context)
+Gatherer::Gatherer(const RetrievalContext& context, ReadProof& proof, Damages& damages,
+                   Survey survey)
     : context_(context),
+      proof_(proof),
+      damages_(damages),
+      survey_(std::move(survey)),
       fetches_(context.head.bus, kObjectsAtOnce, 2 * ChunkWindow::memory_for(UINT64_MAX)) {}
 
 Task<Result<void>> Gatherer::add(std::vector<Slice> slices, const Recipient* recipient) {
@@ -58,25 +62,35 @@ Task<Result<void>> Gatherer::add_object(const PointObject* object, Slice slice,
   if (is_index(object->id)) {
     wanted.slices = object->row.slices;
     DFS_AWAIT_OK(add(wanted.slices, recipient));
-    indexes_.push_back(std::move(wanted));
+    if (survey_) indexes_.push_back(std::move(wanted));
     co_return Result<void>();
   }
-  Rows rows(context_.head.table);
-  DFS_CO_VALUE(const bool is_here, is_still_here(rows, *object, context_.is_own_point));
-  if (is_here && (object->is_encrypted() || !wanted.former.sealed)) {
-    co_return DFS_AWAIT(keep(std::move(wanted)));
-  }
+  if (!survey_ && object->row.pack == 0) co_return Result<void>();
   wanted.entry = entry_for(*object, slice, recipient->file);
-  if (const Result<void> planned = plan(*object, recipient->pool, wanted); !planned) {
-    damages_[wanted.former] = planned.error().text;
-  } else if (!is_small_object(object->id)) {
-    const uint64_t memory = ChunkWindow::memory_for(object->row.size);
-    DFS_AWAIT(fetches_.await_room(memory));
-    if (fetches_.has_failed()) co_return DFS_AWAIT(fetches_.join());
-    fetches_.start(fetch(*object, std::move(wanted)), memory);
-  } else if (object->row.pack == 0) {
-    DFS_AWAIT_OK(keep(std::move(wanted)));
+  const uint64_t memory = ChunkWindow::memory_for(object->row.size);
+  DFS_AWAIT(fetches_.await_room(memory));
+  if (fetches_.has_failed()) co_return DFS_AWAIT(fetches_.join());
+  fetches_.start(bring(*object, std::move(wanted), recipient->pool), memory);
+  co_return Result<void>();
+}
+
+Task<Result<void>> Gatherer::bring(PointObject object, RetrievedObject wanted, PoolView usual) {
+  Rows rows(context_.head.table);
+  DFS_CO_VALUE(const bool is_here, is_still_here(rows, object, context_.is_own_point));
+  if (is_here && (object.is_encrypted() || !wanted.former.sealed)) {
+    DFS_AWAIT_VALUE(const bool is_readable, proof_.can_read(object.id));
+    const RetrievedObject itself{wanted.former};
+    if (is_readable) co_return DFS_AWAIT(keep(itself));
   }
+  if (const Result<void> planned = plan(object, usual, wanted); !planned) {
+    if (survey_) damages_[wanted.former] = planned.error().text;
+    co_return Result<void>();
+  }
+  if (object.row.pack != 0) co_return Result<void>();  // `members_` has it
+  if (is_small_object(object.id)) co_return DFS_AWAIT(keep(std::move(wanted)));
+  const Result<void> fetched = DFS_AWAIT(fetch_object(&context_, std::move(object), wanted));
+  if (fetched.code() != Code::corrupt) co_return fetched;
+  damages_[wanted.former] = fetched.error().text;
   co_return Result<void>();
 }
 
@@ -115,14 +129,8 @@ Result<SmallBytesRow> Gatherer::rewrap(SmallBytesRow bytes, const PoolView& pool
   return bytes;
 }
 
-Task<Result<void>> Gatherer::fetch(PointObject object, RetrievedObject wanted) {
-  const Result<void> fetched = DFS_AWAIT(fetch_object(&context_, std::move(object), wanted));
-  if (fetched.code() != Code::corrupt) co_return fetched;
-  damages_[wanted.former] = fetched.error().text;
-  co_return Result<void>();
-}
-
 Task<Result<void>> Gatherer::keep(RetrievedObject object) {
+  if (!survey_) co_return Result<void>();
   unsent_bytes_ += encode(object).size();
   unsent_.push_back(std::move(object));
   if (unsent_.size() == kEntryItemsMax || unsent_bytes_ >= kEntryItemBytes) DFS_AWAIT_OK(send());
@@ -130,16 +138,20 @@ Task<Result<void>> Gatherer::keep(RetrievedObject object) {
 }
 
 Task<Result<void>> Gatherer::send() {
-  if (unsent_.empty()) co_return Result<void>();
   KeepRetrieved command{context_.number, std::exchange(unsent_, {})};
+  command.healed_bytes = proof_.take_healed_bytes();
+  if (command.objects.empty() && command.healed_bytes == 0) co_return Result<void>();
   unsent_bytes_ = 0;
   co_return DFS_AWAIT(apply_command(context_.head, std::move(command)));
 }
 
 Task<Result<void>> Gatherer::flush() {
-  const Result<void> sent = DFS_AWAIT(send());
-  DFS_AWAIT_OK(fetches_.join());
-  DFS_CO_CHECK(sent);
+  const Result<void> fetched = DFS_AWAIT(fetches_.join());
+  DFS_AWAIT_OK(send());
+  DFS_CO_CHECK(fetched);
+  under_way_.clear();
+  if (!survey_) co_return DFS_AWAIT(members_.note_for_later());
+  if (members_.has_members()) DFS_AWAIT_OK(survey_());
   DFS_AWAIT_OK(members_.flush());
   for (RetrievedObject& index : indexes_) {
     const std::string damage = damage_of(index.slices, index.former.sealed);
@@ -150,7 +162,6 @@ Task<Result<void>> Gatherer::flush() {
     }
   }
   indexes_.clear();
-  under_way_.clear();
   co_return DFS_AWAIT(send());
 }
 

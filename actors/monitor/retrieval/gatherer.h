@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/monitor/retrieval/member_fetch.h"
+#include "actors/monitor/retrieval/read_proof.h"
 
 namespace dfs::retrieval {
 
@@ -15,7 +16,11 @@ struct Recipient {
 
 class Gatherer {
  public:
-  explicit Gatherer(const RetrievalContext& context);
+  // It is awaited before packs are fetched.
+  using Survey = std::function<Task<Result<void>>()>;
+  // A gatherer without one is that of the survey. It holds nothing, and only notes the members of
+  // packs that must come (MemberFetch::note_for_later()).
+  Gatherer(const RetrievalContext& context, ReadProof& proof, Damages& damages, Survey survey);
 
   Task<Result<void>> add(std::vector<Slice> slices, const Recipient* recipient);
   // The restore then holds all objects so far, unless they have a damage.
@@ -29,13 +34,15 @@ class Gatherer {
  private:
   Task<Result<void>> add_object(const PointObject* object, Slice slice, const Recipient* recipient);
   Result<void> plan(const PointObject& object, const PoolView& usual, RetrievedObject& wanted);
-  Task<Result<void>> fetch(PointObject object, RetrievedObject wanted);
+  Task<Result<void>> bring(PointObject object, RetrievedObject wanted, PoolView usual);
   Task<Result<void>> keep(RetrievedObject object);
   Task<Result<void>> send();
 
   const RetrievalContext& context_;
+  ReadProof& proof_;
+  Damages& damages_;
+  const Survey survey_;
   std::set<FormerObject> under_way_;
-  Damages damages_;
   MemberFetch members_{context_, damages_};
   std::vector<RetrievedObject> indexes_;  // each behind those that it names
   std::vector<RetrievedObject> unsent_;

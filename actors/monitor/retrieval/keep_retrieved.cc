@@ -99,6 +99,7 @@ Result<void> renumber(Rows& rows, uint64_t order, bool sealed, std::vector<Slice
 Result<Done> keep_retrieved(VersionedRows& rows, const KeepRetrieved& command) {
   DFS_VALUE(OrderRow order, running_order(rows, command.number));
   DFS_CHECK(ObjectIntake(rows, order).run(command));
+  if (order.proves) order.view.fetched_bytes += command.healed_bytes;
   store_order(rows, order);
   return Done{};
 }

@@ -6,86 +6,129 @@
 
 namespace dfs::retrieval {
 
+namespace {
+
+// Only the leader's copy of a point has such rows.
+constexpr const char* kNotedMembers = "retrieval-noted/";
+
+}  // namespace
+
 Result<void> MemberFetch::add(const PointObject& member, RetrievedObject wanted) {
   std::string key = member.pack_key.bytes;
   if (member.has_pool_key()) {
     DFS_VALUE(key, context_.pools->open(object_key_purpose(member.row.pack), key));
   }
-  FormerPack& pack = packs_[{wanted.pool, member.row.pack}];
+  FormerPack& pack = packs_[member.row.pack];
   pack.saved = member.saved.value_or(SavedRow());
   pack.key = std::move(key);
   wanted.pack_offset = member.row.pack_offset;
   wanted.entry.length = member.row.size;
   wanted.entry.frames = member.row.frames;
-  pack.members.push_back(std::move(wanted));
+  const FormerObject former = wanted.former;
+  pack.members.emplace(former, std::move(wanted));
   return {};
 }
 
+Task<Result<void>> MemberFetch::note_for_later() {
+  const auto batch = std::make_shared<Batch>();
+  for (const auto& [id, pack] : std::exchange(packs_, {})) {
+    for (const auto& [former, member] : pack.members) {
+      batch->put(key_in(kNotedMembers, context_.number, id) + encode_row(former),
+                 encode_row(member));
+    }
+  }
+  const auto write_rows = [batch](Table& point) -> Result<void> {
+    DFS_CHECK(point.write(*batch));
+    return point.keeps_up() ? Result<void>() : point.flush();
+  };
+  co_return DFS_AWAIT(context_.point->read(write_rows));
+}
+
+Task<Result<void>> MemberFetch::add_noted(ObjectId id, FormerPack* pack) {
+  const auto read = [prefix = key_in(kNotedMembers, context_.number, id)](Table& point) {
+    Rows rows(point);
+    return rows_with_prefix<RetrievedObject>(rows, prefix);
+  };
+  DFS_AWAIT_VALUE(const std::vector<RetrievedObject> noted, context_.point->read(read));
+  for (const RetrievedObject& each : noted) {
+    DFS_CO_VALUE(const auto held, context_.head.table.get(held_key(context_.number, each.former)));
+    if (!held) pack->members.emplace(each.former, each);
+  }
+  co_return Result<void>();
+}
+
 Task<Result<void>> MemberFetch::flush() {
-  for (auto& each : packs_) DFS_AWAIT_OK(unpack(each.first.second, std::move(each.second)));
+  for (auto& each : packs_) DFS_AWAIT_OK(unpack(each.first, std::move(each.second)));
   packs_.clear();
-  co_return DFS_AWAIT(write());
+  for (auto& each : next_) DFS_AWAIT_OK(write(std::move(each.second)));
+  next_.clear();
+  co_return Result<void>();
+}
+
+Result<void> MemberFetch::check_room(const FormerPack& pack) {
+  std::map<std::string, uint64_t> needed;
+  for (const auto& [former, member] : pack.members) needed[member.pool] += member.entry.length;
+  for (const auto& [pool, bytes] : needed)
+    DFS_CHECK(check_pool_room(context_.head, pool, next_[pool].bytes + bytes));
+  return {};
 }
 
 Task<Result<void>> MemberFetch::unpack(ObjectId id, FormerPack pack) {
-  uint64_t needed = bytes_;
-  for (const RetrievedObject& each : pack.members) needed += each.entry.length;
-  DFS_CO_CHECK(check_pool_room(context_.head, pack.members.front().pool, needed));
+  DFS_AWAIT_OK(add_noted(id, &pack));
+  DFS_CO_CHECK(check_room(pack));
   VaultObject source(context_, id, pack.saved);
   const FileRange whole{0, pack.saved.size};
   Result<std::string> bytes = DFS_AWAIT(source.read(whole));
   if (!bytes && bytes.code() != Code::corrupt) co_return bytes.error();
   auto open_all = [pack, bytes = std::move(bytes)] {
-    std::vector<Result<std::string>> all;
-    all.reserve(pack.members.size());
-    for (const RetrievedObject& each : pack.members) {
+    std::map<FormerObject, Result<std::string>> all;
+    for (const auto& [former, each] : pack.members) {
       const PackMember member =
           member_at(pack.key, each.pack_offset, each.entry.length, each.entry.frames);
-      all.push_back(bytes
-                        ? open_member(member, bytes->substr(member.offset, member.stored().length))
+      all.emplace(former,
+                  bytes ? open_member(member, bytes->substr(member.offset, member.stored().length))
                         : bytes);
     }
     return all;
   };
   auto opened = DFS_AWAIT(archive::on_pool(context_.head.bus, std::move(open_all)));
-  for (size_t i = 0; i < opened.size(); ++i) {
-    RetrievedObject& member = pack.members[i];
-    if (!opened[i]) {
-      damages_[member.former] = opened[i].error().text;
+  for (auto& each : pack.members) {
+    RetrievedObject& member = each.second;
+    Result<std::string>& content = opened.at(member.former);
+    if (!content) {
+      damages_[member.former] = content.error().text;
       continue;
     }
-    if (!has_room_for(member)) DFS_AWAIT_OK(write());
-    bytes_ += member.entry.length;
-    path_bytes_ += member.entry.path.size();
-    items_.push_back({member.entry, std::move(*opened[i])});
+    NextPack& next = next_[member.pool];
+    if (!next.has_room_for(member)) DFS_AWAIT_OK(write(std::exchange(next, {})));
+    next.bytes += member.entry.length;
+    next.path_bytes += member.entry.path.size();
+    next.items.push_back({member.entry, std::move(*content)});
     member.entry.path.clear();
     member.entry.frames.clear();
-    members_.push_back(std::move(member));
+    next.members.push_back(std::move(member));
   }
   co_return Result<void>();
 }
 
-bool MemberFetch::has_room_for(const RetrievedObject& member) const {
-  return bytes_ < kPackBytes && members_.size() < kPackMembersMax &&
-         path_bytes_ + member.entry.path.size() <= kPackPathBytesMax &&
-         (members_.empty() || members_.front().pool == member.pool);
+bool MemberFetch::NextPack::has_room_for(const RetrievedObject& member) const {
+  return bytes < kPackBytes && members.size() < kPackMembersMax &&
+         path_bytes + member.entry.path.size() <= kPackPathBytesMax;
 }
 
-Task<Result<void>> MemberFetch::write() {
-  if (members_.empty()) co_return Result<void>();
-  PackOrder order{.items = std::exchange(items_, {}), .pool = members_.front().pool};
+Task<Result<void>> MemberFetch::write(NextPack next) {
+  if (next.members.empty()) co_return Result<void>();
+  PackOrder order{.items = std::move(next.items), .pool = next.members.front().pool};
   const PoolId pool = context_.head.cluster.pool_or_default(order.pool).id;
-  order.commit = std::bind_front(&MemberFetch::commit, this);
+  order.commit = std::bind_front(&MemberFetch::commit, this, &next);
   order.failed = [this, pool](ObjectId pack) { context_.uploads.give_up(pack, pool); };
-  DFS_AWAIT_OK(context_.nodes.write(std::move(order)));
-  members_.clear();
-  bytes_ = path_bytes_ = 0;
-  co_return Result<void>();
+  co_return DFS_AWAIT(context_.nodes.write(std::move(order)));
 }
 
-Task<Result<void>> MemberFetch::commit(WrittenPack pack) {
-  KeepRetrieved command{context_.number, members_};
-  for (size_t i = 0; i < members_.size(); ++i) command.objects[i].pack_offset = pack.offsets[i];
+Task<Result<void>> MemberFetch::commit(const NextPack* next, WrittenPack pack) {
+  KeepRetrieved command{context_.number, next->members};
+  for (size_t i = 0; i < command.objects.size(); ++i)
+    command.objects[i].pack_offset = pack.offsets[i];
   pack.stored.object.grant = {};
   DFS_CO_CHECK(end_transit(context_.head.settings.transit_keys(), pack.stored));
   command.packs.push_back(pack.stored);

@@ -1,6 +1,7 @@
 // Fetches packs of a point, and writes the members that a restore needs into new packs.
 #pragma once
 
+#include <functional>
 #include <map>
 
 #include "actors/monitor/retrieval/context.h"
@@ -16,6 +17,10 @@ class MemberFetch {
       : context_(context), damages_(damages) {}
 
   Result<void> add(const PointObject& member, RetrievedObject wanted);
+  bool has_members() const { return !packs_.empty(); }
+  // Fetches nothing. A later flush() takes these members along when it reads their packs. They may
+  // be too many for the memory, so the table of the point lists them.
+  Task<Result<void>> note_for_later();
   // The restore then holds each member so far, unless it has a damage.
   Task<Result<void>> flush();
 
@@ -23,21 +28,27 @@ class MemberFetch {
   struct FormerPack {
     SavedRow saved;
     std::string key;
-    std::vector<RetrievedObject> members;  // with their offsets in this pack
+    std::map<FormerObject, RetrievedObject> members;  // with their offsets in this pack
+  };
+  struct NextPack {
+    bool has_room_for(const RetrievedObject& member) const;
+
+    std::vector<RetrievedObject> members;
+    std::vector<PackItem> items;
+    size_t bytes = 0;
+    size_t path_bytes = 0;
   };
 
+  Task<Result<void>> add_noted(ObjectId id, FormerPack* pack);
+  Result<void> check_room(const FormerPack& pack);
   Task<Result<void>> unpack(ObjectId id, FormerPack pack);
-  bool has_room_for(const RetrievedObject& member) const;
-  Task<Result<void>> write();
-  Task<Result<void>> commit(WrittenPack pack);
+  Task<Result<void>> write(NextPack next);
+  Task<Result<void>> commit(const NextPack* next, WrittenPack pack);
 
   const RetrievalContext& context_;
   Damages& damages_;
-  std::map<std::pair<std::string, ObjectId>, FormerPack> packs_;  // by the new pool first
-  std::vector<RetrievedObject> members_;                          // these four are the next pack
-  std::vector<PackItem> items_;
-  size_t bytes_ = 0;
-  size_t path_bytes_ = 0;
+  std::map<ObjectId, FormerPack> packs_;
+  std::map<std::string, NextPack> next_;  // by their pools
 };
 
 }  // namespace dfs::retrieval

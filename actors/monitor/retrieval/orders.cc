@@ -3,6 +3,7 @@
 #include "actors/monitor/retrieval/operations.h"
 #include "actors/monitor/rows/vault_rows.h"
 #include "actors/monitor/tree/tree.h"
+#include "messages/feature_levels.h"
 
 namespace dfs::retrieval {
 
@@ -112,6 +113,7 @@ Result<RestoreProgress> begin_retrieval(VersionedRows& rows, const BeginRetrieva
                  .overwrites = wish.overwrite,
                  .incarnation = cluster.incarnation,
                  .last_ino = tree.last_ino};
+  order.proves = rows.level() >= kSafeDefaultsLevel;
   order.view.began_ms = rows.time_ms();
   DFS_VALUE(order.is_own_point, is_own_point(rows, command.point));
   DFS_CHECK(check_other_orders(rows, to));

@@ -40,6 +40,20 @@ Result<void> give_free_id(Placing& placing, const KeyVersions& all, const Retrie
   return {};
 }
 
+// The version keeps all but its objects, also under a lock.
+Result<void> mend_version(Placing& placing, const KeyVersions& all, const RetrievedItem& item,
+                          const KeyVersion& kept) {
+  if (!kept.recorded) return placing.mend_file(item, *kept.file);
+  DFS_VALUE(std::vector<KeyVersion> stored, all.recorded_up_to(kept.sequence, 1));
+  KeyVersion& version = stored.front();
+  placing.reasons.drop(version.file->inode.slices);
+  DFS_CHECK(placing.take_objects(item, version.file->inode));
+  version.recorded = false;
+  version.latest = !version.counted;  // so quotas count it as before
+  all.record(placing.rows, placing.reasons, version);
+  return {};
+}
+
 }  // namespace
 
 Result<void> place_bucket(Placing& placing, const RetrievedItem& item) {
@@ -74,16 +88,19 @@ Result<void> place_bucket(Placing& placing, const RetrievedItem& item) {
 
 Result<void> place_version(Placing& placing, const RetrievedItem& item) {
   VersionedRows& rows = placing.rows;
-  DFS_VALUE(const VersionFate fate, fate_of_version(rows, placing.order, item));
+  KeyVersion kept;
+  DFS_VALUE(const VersionFate fate, fate_of_version(rows, placing.order, item, &kept));
   if (fate == VersionFate::no_bucket) {
     placing.add_note("former versions are left out, because their bucket has no versioning now");
     return {};
   }
-  ++(fate == VersionFate::is_there ? placing.order.view.kept : placing.order.view.versions);
-  if (fate == VersionFate::is_there) return {};
+  const bool stays = fate == VersionFate::is_there && !item.mends;
+  ++(stays ? placing.order.view.kept : placing.order.view.versions);
+  if (stays) return {};
   const RetrievedVersion& old = item.version;
   DFS_VALUE(const Bucket bucket, find_bucket(rows, placing.order.target(item.path), superuser()));
   DFS_VALUE(const KeyVersions all, KeyVersions::load(rows, bucket, old.key, superuser()));
+  if (fate == VersionFate::is_there) return mend_version(placing, all, item, kept);
   KeyVersion version{old.id, old.sequence, {}, old.metadata, old.lock, old.made_ms};
   if (!bucket.settings.object_lock && std::exchange(version.lock, {}) != ObjectLock()) {
     placing.add_note(
@@ -97,7 +114,8 @@ Result<void> place_version(Placing& placing, const RetrievedItem& item) {
     DFS_VALUE(const Found former, file_of(item));
     DFS_VALUE(InodeRow inode, placing.new_inode(item));
     const std::optional<Found> file = all.file();
-    version.latest = old.latest && is_newest && file && has_same_content(*file, former);
+    version.latest =
+        old.latest && is_newest && file && has_same_content(placing.order, *file, former);
     version.file = {version.latest ? file->ino : item.ino, std::move(inode)};
     // With its former age, a lifecycle rule would end it again at once.
     if (!version.latest) version.replaced_ms = rows.time_ms();

@@ -151,7 +151,10 @@ Result<void> place_file(Placing& placing, const RetrievedItem& item) {
   if (has_several_names(former.inode) && (fate.is_same || !fate.stays)) {
     rows.put(key_in(kLinked, view.number, item.ino), LinkedRow{path});
   }
-  ++(fate.stays ? view.kept : view.files);
+  const bool mends = item.mends && fate.kept;
+  if (mends) DFS_CHECK(placing.mend_file(item, *fate.kept));
+  if (mends && fate.stays) view.bytes += former.inode.size;
+  ++(fate.stays && !mends ? view.kept : view.files);
   if (fate.stays) return {};
   DFS_CHECK(give_way(rows, fate.place, path));
   if (!fate.twin) {

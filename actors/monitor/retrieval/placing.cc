@@ -35,12 +35,6 @@ void note_missed(Placing& placing, const RetrievedItem& item) {
                    MissedRow{{path, item.version.id, item.missed}});
 }
 
-RetrievalCursor cursor_behind(const RetrievedItem& item) {
-  if (item.kind <= RetrievedKind::leave) return {RetrievalPhase::tree, item.path};
-  if (item.kind <= RetrievedKind::bucket) return {RetrievalPhase::buckets, item.path};
-  return {RetrievalPhase::versions, item.path, item.version.key, item.version.sequence};
-}
-
 }  // namespace
 
 void Placing::add_note(const std::string& note) {
@@ -58,6 +52,7 @@ Result<InodeRow> Placing::new_inode(const RetrievedItem& item) const {
   if (inode.type != FileType::file) return inode;
   if (inode.size > 0) inode.etag = etag_of(former);  // else it would follow the inode number
   rows.date_content(inode);
+  if (order.proves) inode.stamp = stamp_of_content(former.inode);
   DFS_CHECK(renumber(rows, order.view.number, item.sealed, inode.slices));
   const std::string path = first_missing(rows, order.target(path_of_item(item)));
   const Result<bool> seals = goes_to_encrypted_pool(rows, path);
@@ -65,6 +60,29 @@ Result<InodeRow> Placing::new_inode(const RetrievedItem& item) const {
     return Error{Code::unavailable, "a directory has got an encrypted pool meanwhile"};
   }
   return inode;
+}
+
+Result<void> Placing::take_objects(const RetrievedItem& item, InodeRow& inode) const {
+  DFS_VALUE(InodeRow fresh, new_inode(item));
+  inode.content = std::move(fresh.content);
+  inode.slices = std::move(fresh.slices);
+  inode.sliced = fresh.sliced;
+  inode.block_bytes = fresh.block_bytes;
+  inode.encrypted = fresh.encrypted;
+  return {};
+}
+
+// The file keeps its number, its version and its ETag. The history keeps the former objects. An
+// object that both rows name has its reason already (history/former_content.h).
+Result<void> Placing::mend_file(const RetrievedItem& item, Found file) {
+  if (!mended.insert(file.ino).second) return {};
+  const std::set<ObjectId> before = objects_in(file.inode.slices);
+  DFS_CHECK(take_objects(item, file.inode));
+  std::vector<Slice> added = file.inode.slices;
+  std::erase_if(added, [&](const Slice& slice) { return before.contains(slice.object); });
+  reasons.add(added);
+  rows.put(keys::inode(file.ino), std::move(file.inode));
+  return {};
 }
 
 Result<Done> place_retrieved(VersionedRows& rows, const PlaceRetrieved& command) {

@@ -14,10 +14,15 @@ struct Placing {
   OrderRow order;
   Reasons reasons{rows};
   std::set<std::string> keys_with_new_id = {};
+  std::set<Ino> mended = {};  // a file may have several names
 
   void add_note(const std::string& note);
   // The inode of the point as a new one of this cluster. The caller adds the reasons.
   Result<InodeRow> new_inode(const RetrievedItem& item) const;
+  // Gives a living inode the objects that the restore holds for the same content. Likewise.
+  Result<void> take_objects(const RetrievedItem& item, InodeRow& inode) const;
+  // The same for a file in the tree, with the reasons.
+  Result<void> mend_file(const RetrievedItem& item, Found file);
 };
 
 // place_names.cc

@@ -82,6 +82,7 @@ Task<Result<std::shared_ptr<LoadedPoint>>> PointCache::load(OpenVault open, Vaul
   timer_.set(kIdleMax, [this] { drop_idle(kIdleMax); });
   const Result<vault::Point> loaded = DFS_AWAIT(own->table_.load(std::move(open), point));
   own->loaded_.emplace();
+  own->lacks_objects_ = loaded && loaded->unreadable != 0;
   if (loaded) co_return own;
   tables_.erase(point);
   co_return own->loaded_.emplace(about_point(point, loaded.error())).error();

@@ -30,12 +30,16 @@ class LoadedPoint {
     co_return outcome;
   }
 
+  // No node gave some objects when the point was written.
+  bool lacks_objects() const { return lacks_objects_; }
+
  private:
   friend class PointCache;
 
   Bus& bus_;
   PointTable table_;
   std::optional<Result<void>> loaded_;
+  bool lacks_objects_ = false;
   bool is_read_ = false;
   Signal freed_;
   Instant used_ = {};

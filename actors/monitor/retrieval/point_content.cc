@@ -3,10 +3,39 @@
 #include "actors/monitor/content/forwarders.h"
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/rows/predecessor_rows.h"
 #include "actors/monitor/secrets/pool_keys.h"
 #include "messages/crypto/customer_key.h"
 
 namespace dfs::retrieval {
+
+namespace {
+
+// The table of a point does not say which of its new objects are missing.
+Result<void> prefer_predecessor(Rows& rows, ObjectId stored, PointObject& object) {
+  const ObjectId member = is_small_object(object.id) ? object.id : 0;
+  DFS_VALUE(const std::vector<Predecessor> all, predecessors_of(rows, stored));
+  const Predecessor* const former = predecessor_with(all, member);
+  if (former == nullptr) return {};
+  DFS_VALUE(const auto saved, sent_object(rows, former->object));
+  if (!saved) return {};
+  object.saved = saved;
+  if (member == 0) {
+    const bool is_placed = object.row.placed;
+    object.row = former->row;
+    object.row.placed = is_placed;
+    object.forwarder->slices.front().object = former->object;
+    return {};
+  }
+  const FormerMember& place = *std::ranges::find(former->members, member, &FormerMember::object);
+  object.row.pack = former->object;
+  object.row.pack_offset = place.offset;
+  object.row.frames = place.frames;
+  object.pack_key = former->pack_key;
+  return {};
+}
+
+}  // namespace
 
 bool PointObject::has_pool_key() const {
   if (is_small_object(id)) return bytes.wrapped || pack_key.bytes.size() > kKeyBytes;
@@ -14,9 +43,10 @@ bool PointObject::has_pool_key() const {
          wrapped_with(row.seal.key.bytes) != kServerKeyId;
 }
 
-Result<PointPools> PointPools::load(Table& point, const SealingKeys& master) {
+Result<PointPools> PointPools::load(Table& point, const SealingKeys& master, bool lacks_objects) {
   Rows rows(point);
   PointPools pools;
+  pools.lacks_objects_ = lacks_objects;
   DFS_VALUE(pools.cluster_, ClusterView::load(rows));
   const RandomBytes no_random;
   const PoolKeys opener(point, pools.cluster_, master, no_random);
@@ -51,6 +81,7 @@ Result<std::vector<PointObject>> PointPools::describe(Table& point,
     DFS_VALUE(object.saved, rows.get<SavedRow>(keys::saved(stored)));
     DFS_VALUE(const auto pack, rows.get<PackRow>(keys::pack(stored)));
     if (pack) object.pack_key = pack->key;
+    if (lacks_objects_) DFS_CHECK(prefer_predecessor(rows, stored, object));
   }
   return all;
 }

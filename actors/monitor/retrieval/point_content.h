@@ -29,14 +29,15 @@ struct PointObject {
 // The pools of a point, and their keys.
 class PointPools {
  public:
-  // These two block. `master` is as in PoolKeys.
-  static Result<PointPools> load(Table& point, const SealingKeys& master);
+  // These two block. `master` is as in PoolKeys, and `lacks_objects` as in LoadedPoint.
+  static Result<PointPools> load(Table& point, const SealingKeys& master, bool lacks_objects);
   Result<std::vector<PointObject>> describe(Table& point, const std::set<ObjectId>& ids) const;
 
   Result<std::string> open(std::string_view purpose, const std::string& wrapped) const;
   bool was_encrypted(const std::string& pool) const;
 
  private:
+  bool lacks_objects_ = false;
   ClusterView cluster_;
   std::map<KeyId, WrappingKey> keys_;
 };

@@ -10,7 +10,6 @@ namespace dfs::retrieval {
 
 namespace {
 
-// A page is large, because each page fetches its packs anew.
 constexpr size_t kPageMemoryBytes = 16 << 20;
 constexpr uint64_t kPageContentBytes = 1 << 30;
 constexpr size_t kWalkedPathBytesMax = 32 << 10;

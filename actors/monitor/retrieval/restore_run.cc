@@ -12,8 +12,10 @@ namespace {
 
 constexpr size_t kWhyBytesMax = 1024;
 
-// A new quota counts what was there before its log entry.
+// A new quota counts what was there before its log entry. The other versions of a key would see
+// the former row of a mended one.
 bool needs_own_entry(const RetrievedItem& item) {
+  if (item.kind == RetrievedKind::version) return item.mends;
   return item.kind == RetrievedKind::leave && !item.row.bytes.empty();
 }
 
@@ -27,16 +29,27 @@ size_t size_of_batch(std::span<const RetrievedItem> items, const OrderRow& order
   return count;
 }
 
-Result<bool> needs_content(Rows& rows, const OrderRow& order, const RetrievedItem& item,
-                           const InodeRow& inode) {
-  if (item.kind == RetrievedKind::version) {
-    DFS_VALUE(const VersionFate fate, fate_of_version(rows, order, item));
-    return fate == VersionFate::own_id || fate == VersionFate::new_id;
+bool has_inode_of_file(const RetrievedItem& item) {
+  return (item.kind == RetrievedKind::file || item.kind == RetrievedKind::version) && item.ino != 0;
+}
+
+bool may_have_members(const RetrievedItem& item) {
+  const Result<Found> file = file_of(item);
+  return file && std::ranges::any_of(file->inode.slices, [](const Slice& slice) {
+           return is_small_object(slice.object) || is_index(slice.object);
+         });
+}
+
+// The living file or version that has the content of the item, and stays.
+Result<std::optional<Found>> kept_for(Rows& rows, const OrderRow& order,
+                                      const RetrievedItem& item) {
+  if (item.kind == RetrievedKind::file) {
+    DFS_VALUE(FileFate fate, fate_of_file(rows, order, item));
+    return std::move(fate.kept);
   }
-  DFS_VALUE(const FileFate fate, fate_of_file(rows, order, item));
-  if (fate.stays || fate.twin) return false;
-  if (!fate.place.entry) DFS_CHECK(check_room(rows, fate.place.parent, inode.uid, usage_of(inode)));
-  return true;
+  KeyVersion kept;
+  DFS_CHECK(fate_of_version(rows, order, item, &kept));
+  return std::move(kept.file);
 }
 
 }  // namespace
@@ -57,7 +70,9 @@ Task<Result<void>> RestoreRun::step() {
   if (items.empty()) co_return DFS_AWAIT(end(""));
   DFS_AWAIT_OK(make_directories(items));
   std::erase_if(items, [](const RetrievedItem& each) { return each.kind == RetrievedKind::enter; });
-  DFS_AWAIT_OK(gather(items));
+  proof_.begin_page();
+  if (damages_.size() > kRememberedObjectsMax) damages_.clear();
+  DFS_AWAIT_OK(gather(items, false));
   co_return DFS_AWAIT(place(items));
 }
 
@@ -69,8 +84,9 @@ Task<Result<void>> RestoreRun::open_point() {
   DFS_AWAIT_OK(confirm_point(open, order_.view.point));
   context_.is_own_point = order_.is_own_point;
   if (!order_.is_own_point) DFS_AWAIT_OK(find_strangers());
-  const auto load = [master = context_.head.settings.key_of_keys](Table& point) {
-    return PointPools::load(point, master);
+  const auto load = [master = context_.head.settings.key_of_keys,
+                     lacks = context_.point->lacks_objects()](Table& point) {
+    return PointPools::load(point, master, lacks);
   };
   DFS_AWAIT_VALUE(PointPools pools, context_.point->read(load));
   context_.pools = std::make_shared<PointPools>(std::move(pools));
@@ -116,12 +132,58 @@ Result<void> RestoreRun::choose_pool(RetrievedItem& directory) const {
   return {};
 }
 
-Task<Result<void>> RestoreRun::gather(Items items) {
-  Gatherer gatherer(context_);
+// prepare() tells why an item has no fate.
+Task<Result<void>> RestoreRun::prove_kept(Items items) {
+  vault::Parallel proofs(context_.head.bus, ReadProof::kReadsAtOnce);
+  for (RetrievedItem& item : items) {
+    if (!has_inode_of_file(item)) continue;
+    DFS_AWAIT_OK(yield_sometimes());
+    DFS_AWAIT(proofs.await_room());
+    if (proofs.has_failed()) break;
+    Rows rows(context_.head.table);
+    const Result<std::optional<Found>> kept = kept_for(rows, order_, item);
+    if (kept && *kept) proofs.start(prove(&item, (*kept)->inode.slices));
+  }
+  co_return DFS_AWAIT(proofs.join());
+}
+
+Task<Result<void>> RestoreRun::prove(RetrievedItem* item, std::vector<Slice> slices) {
+  DFS_AWAIT_VALUE(const bool is_readable, proof_.can_read_all(std::move(slices)));
+  if (is_readable) co_return Result<void>();
+  item->mends = order_.proves;
+  if (!order_.proves) item->missed = "it cannot be read; upgrade all heads, and restore it again";
+  co_return Result<void>();
+}
+
+// One pack may have files of all pages. So before the first pack comes, the restore goes through
+// the rest of its items, and notes which members they need.
+Task<Result<void>> RestoreRun::survey() {
+  for (OrderRow ahead = order_; !has_surveyed_;) {
+    const auto read_page = [ahead](Table& point) { return next_items(point, ahead); };
+    DFS_AWAIT_VALUE(std::vector<RetrievedItem> items, context_.point->read(read_page));
+    has_surveyed_ = items.empty();
+    if (has_surveyed_) break;
+    const bool has_directories = same(ahead.cursor, order_.cursor);
+    ahead.cursor = cursor_behind(items.back());
+    std::erase_if(items, [has_directories](const RetrievedItem& each) {
+      if (each.kind == RetrievedKind::enter) return has_directories;
+      return !has_inode_of_file(each) || !may_have_members(each);
+    });
+    DFS_AWAIT_OK(make_directories(items));
+    proof_.begin_page();
+    DFS_AWAIT_OK(gather(items, true));
+  }
+  co_return Result<void>();
+}
+
+Task<Result<void>> RestoreRun::gather(Items items, bool surveys) {
+  DFS_AWAIT_OK(prove_kept(items));
+  Gatherer::Survey before_packs;
+  if (!surveys) before_packs = std::bind_front(&RestoreRun::survey, this);
+  Gatherer gatherer(context_, proof_, damages_, std::move(before_packs));
   std::vector<std::pair<RetrievedItem*, std::vector<Slice>>> wanted;
   for (RetrievedItem& item : items) {
-    const bool is_file = item.kind == RetrievedKind::file || item.kind == RetrievedKind::version;
-    if (!is_file || item.ino == 0) continue;
+    if (!has_inode_of_file(item)) continue;
     DFS_AWAIT_OK(yield_sometimes());
     const Result<std::optional<Recipient>> recipient = prepare(item, gatherer);
     if (!recipient) item.missed = recipient.error().text.substr(0, kWhyBytesMax);
@@ -135,13 +197,28 @@ Task<Result<void>> RestoreRun::gather(Items items) {
   co_return Result<void>();
 }
 
+Result<bool> RestoreRun::needs_content(Rows& rows, const RetrievedItem& item,
+                                       const InodeRow& inode) const {
+  if (item.mends) return true;
+  if (item.kind == RetrievedKind::version) {
+    DFS_VALUE(const VersionFate fate, fate_of_version(rows, order_, item));
+    // The survey meets versions before their bucket has its settings.
+    if (fate == VersionFate::no_bucket) return order_.cursor.phase == RetrievalPhase::tree;
+    return fate != VersionFate::is_there;
+  }
+  DFS_VALUE(const FileFate fate, fate_of_file(rows, order_, item));
+  if (fate.stays || fate.twin) return false;
+  if (!fate.place.entry) DFS_CHECK(check_room(rows, fate.place.parent, inode.uid, usage_of(inode)));
+  return true;
+}
+
 // Gives the item the form for its pool. Nothing: it needs no objects.
 Result<std::optional<Recipient>> RestoreRun::prepare(RetrievedItem& item,
                                                      const Gatherer& gatherer) const {
   const Leadership& head = context_.head;
   Rows rows(head.table);
   DFS_VALUE(InodeRow inode, decode<InodeRow>(item.inode.bytes));
-  DFS_VALUE(const bool is_needed, needs_content(rows, order_, item, inode));
+  DFS_VALUE(const bool is_needed, needs_content(rows, item, inode));
   if (inode.type != FileType::file) return std::optional<Recipient>();
   const std::string path = path_of_item(item);
   Result<std::string> name = pool_for(rows, first_missing(rows, order_.target(path)));
@@ -168,9 +245,8 @@ Result<std::optional<Recipient>> RestoreRun::prepare(RetrievedItem& item,
 }
 
 Task<Result<void>> RestoreRun::place(Items items) {
-  const std::function<bool()> has_ended = [this] { return !context_.order(); };
   while (!items.empty()) {
-    (void)DFS_AWAIT(context_.gate.pass(0, has_ended));
+    DFS_AWAIT(context_.pass_gate(0));
     const size_t count = size_of_batch(items, order_);
     DFS_AWAIT_OK(place_batch(items.first(count)));
     items = items.subspan(count);

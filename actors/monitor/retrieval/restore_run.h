@@ -23,7 +23,11 @@ class RestoreRun {
   Task<Result<void>> find_strangers();
   Task<Result<void>> make_directories(Items items);
   Result<void> choose_pool(RetrievedItem& directory) const;
-  Task<Result<void>> gather(Items items);
+  Task<Result<void>> prove_kept(Items items);
+  Task<Result<void>> prove(RetrievedItem* item, std::vector<Slice> slices);
+  Task<Result<void>> gather(Items items, bool surveys);
+  Task<Result<void>> survey();
+  Result<bool> needs_content(Rows& rows, const RetrievedItem& item, const InodeRow& inode) const;
   Result<std::optional<Recipient>> prepare(RetrievedItem& item, const Gatherer& gatherer) const;
   Task<Result<void>> place(Items items);
   Task<Result<void>> place_batch(Items items);
@@ -34,6 +38,9 @@ class RestoreRun {
   PointCache& points_;
   OrderRow order_;  // as at the beginning of the step
   Strangers strangers_;
+  ReadProof proof_{context_};
+  Damages damages_;
+  bool has_surveyed_ = false;
   size_t looks_ = 0;
 };
 

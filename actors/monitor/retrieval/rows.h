@@ -19,8 +19,9 @@ struct OrderRow {
   RetrievalCursor cursor = {};
   LogIndex ended = 0;
   bool cleared = false;  // it holds nothing any more
+  bool proves = false;   // it has begun at kSafeDefaultsLevel, and follows the rules of that
   DFS_FIELDS(view, merges, overwrites, is_own_point, incarnation, last_ino, batches, cursor, ended,
-             cleared)
+             cleared, proves)
 
   bool is_in_place() const { return view.path == view.to; }
   // Where a path of the point goes: in the end, and now. The directories above stay as they are.
@@ -91,6 +92,12 @@ inline void store_order(PendingRows& rows, const OrderRow& order) {
 
 inline std::string path_in(const std::string& directory, const std::string& name) {
   return (directory == "/" ? "" : directory) + "/" + name;
+}
+
+inline RetrievalCursor cursor_behind(const RetrievedItem& item) {
+  if (item.kind <= RetrievedKind::leave) return {RetrievalPhase::tree, item.path};
+  if (item.kind <= RetrievedKind::bucket) return {RetrievalPhase::buckets, item.path};
+  return {RetrievalPhase::versions, item.path, item.version.key, item.version.sequence};
 }
 
 // For a version, the path of its key.

@@ -77,8 +77,8 @@ class ObjectFetch {
     if (object_.is_encrypted()) {
       DFS_VALUE(const std::string key,
                 context_.pools->open(object_key_purpose(object_.id_of_row()), former.key.bytes));
-      ciphers_.former =
-          std::make_shared<PartCipher>(former.cipher, key, object_.id_of_row(), former.framed);
+      ciphers_.former = std::make_shared<PartCipher>(
+          former.cipher, key, former.bound_to(object_.id_of_row()), former.framed);
     }
     PlanFile plan;
     plan.encrypts = true;
@@ -171,12 +171,7 @@ class ObjectFetch {
 VaultObject::VaultObject(const RetrievalContext& context, ObjectId id, const SavedRow& saved)
     : context_(context),
       window_(context.head.bus, context.connection, id, saved,
-              std::bind_front(&VaultObject::pass_gate, this)) {}
-
-Task<void> VaultObject::pass_gate(uint64_t bytes) {
-  const std::function<bool()> has_ended = [this] { return !context_.order(); };
-  (void)DFS_AWAIT(context_.gate.pass(bytes, has_ended));
-}
+              std::bind_front(&RetrievalContext::pass_gate, &context)) {}
 
 Task<Result<std::string>> VaultObject::read(FileRange range) {
   DFS_CO_CHECK(context_.order());

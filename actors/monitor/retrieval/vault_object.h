@@ -14,8 +14,6 @@ class VaultObject {
   Task<Result<std::string>> read(FileRange range);
 
  private:
-  Task<void> pass_gate(uint64_t bytes);
-
   const RetrievalContext& context_;
   ChunkWindow window_;
 };

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/encoding/crc32c.h"
+
 namespace dfs {
 
 namespace {
@@ -26,6 +28,13 @@ void InodeRow::set_modified_ns(int64_t ns) {
 void InodeRow::touch(int64_t time_ms) {
   modified_ms = time_ms;
   times_ns &= ~kModifiedBits;
+}
+
+uint32_t content_stamp(LogIndex index, int64_t time_ms, uint32_t crc) {
+  std::string entry;
+  append_u64(entry, index);
+  append_u64(entry, static_cast<uint64_t>(time_ms));
+  return std::max<uint32_t>(crc32c(entry, crc), 1);
 }
 
 int64_t InodeRow::content_ms() const {

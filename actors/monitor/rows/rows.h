@@ -88,11 +88,14 @@ struct InodeRow {
   // Only content from another store has these two (buckets/key_origins.h).
   int64_t origin_ms = 0;    // when it was written there
   int64_t imported_ms = 0;  // when it came here, by the log's clock
+  // Of the content. Another timeline gives the same `version` another stamp. 0: the content is from
+  // before kSafeDefaultsLevel.
+  uint32_t stamp = 0;
   DFS_FIELDS(type, mode, uid, gid, size, links, entries, parent, created_ms, modified_ms, version,
              fence, crc32c, block_bytes, content, slices, since, since_ms, pool, acl, default_acl,
              encrypted, crc32c_unknown, retention_ms, content_forgotten, mode_known, times_ns, name,
              accessed_ns, changed_ms, device, sliced, unfinished, appends, etag, replaced, stays,
-             by_put, key_check, written_ms, writer, amended, foreign, origin_ms, imported_ms)
+             by_put, key_check, written_ms, writer, amended, foreign, origin_ms, imported_ms, stamp)
 
   LogIndex last_change() const { return std::max(since, amended); }
 
@@ -103,6 +106,9 @@ struct InodeRow {
   // When the file got its content, by the log's clock. No user can set this time.
   int64_t content_ms() const;
 };
+
+// For content that the entry with this index and time has written. It is never 0.
+uint32_t content_stamp(LogIndex index, int64_t time_ms, uint32_t crc);
 
 // Only a new name writes this row. So `since_ms` tells when the inode got the name.
 struct EntryRow {

@@ -2,16 +2,12 @@
 
 #include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/rows/tally_rows.h"
+#include "actors/monitor/tallies/predecessors.h"
+#include "messages/feature_levels.h"
 
 namespace dfs {
 
 namespace {
-
-struct ChangedObject {
-  ObjectId id = 0;
-  std::optional<ObjectRow> before = {};  // nothing: it did not live
-  std::optional<ObjectRow> now = {};
-};
 
 bool has_blocks(std::string_view key) {
   return read_u64(key, 1) < kSmallObjectBit;
@@ -54,6 +50,11 @@ void VaultLedger::count(const ObjectRow& object, int sign) {
 }
 
 Result<void> VaultLedger::store(ObjectId id, const std::optional<SavedRow>& row) {
+  if (!row || row->queued == 0) DFS_CHECK(release_predecessors(rows_, id));
+  return presume(id, row);
+}
+
+Result<void> VaultLedger::presume(ObjectId id, const std::optional<SavedRow>& row) {
   DFS_VALUE(const auto before, find(id));
   const LogIndex was_queued = before ? before->queued : 0;
   const LogIndex queued = row ? row->queued : 0;
@@ -114,6 +115,7 @@ Result<void> VaultLedger::judge(ObjectId id, const ObjectRow& object, bool is_ol
 }
 
 Result<void> VaultLedger::bury(ObjectId id, LogIndex died) {
+  DFS_CHECK(release_predecessors(rows_, id));
   DFS_VALUE(auto row, find(id));
   if (!row) return {};
   row->died = died;
@@ -124,6 +126,9 @@ Result<void> VaultLedger::bury(ObjectId id, LogIndex died) {
 Result<void> VaultLedger::follow(ObjectId id, const ObjectRow* before, const ObjectRow* now) {
   if (before != nullptr) count(*before, -1);
   if (now != nullptr) count(*now, 1);
+  const bool has_come = before != nullptr && now != nullptr && before->absence != Absence::none &&
+                        now->absence == Absence::none;
+  if (has_come) DFS_CHECK(release_predecessors(rows_, id));
   if (vault_.role != VaultRole::writer) return {};
   if (now == nullptr) return before != nullptr ? bury(id, rows_.index()) : Result<void>();
   // Older snapshots may have the content of a successor.
@@ -135,7 +140,7 @@ Result<void> VaultLedger::follow(ObjectId id, const ObjectRow* before, const Obj
   return (before->uses == 0) == (now->uses == 0) ? Result<void>() : judge(id, *now, false);
 }
 
-Result<void> follow_for_vault(PendingRows& rows) {
+Result<void> follow_for_vault(PendingRows& rows, uint32_t level) {
   bool has_objects = false;
   bool has_new_snapshot = false;
   rows.visit_changes(keys::kObject, [&](auto& key, auto&, auto&) {
@@ -150,9 +155,17 @@ Result<void> follow_for_vault(PendingRows& rows) {
   const std::string unchanged = encode_row(*vault);
   VaultLedger ledger(rows, *vault);
   DFS_VALUE(const std::vector<ChangedObject> changes, changed_objects(rows));
+  std::vector<ObjectId> with_predecessors;
+  if (level >= kSafeDefaultsLevel && vault->role == VaultRole::writer) {
+    DFS_VALUE(with_predecessors, note_predecessors(rows, changes));
+  }
   for (const ChangedObject& each : changes) {
     DFS_CHECK(ledger.follow(each.id, each.before ? &*each.before : nullptr,
                             each.now ? &*each.now : nullptr));
+  }
+  for (const ObjectId id : with_predecessors) {
+    DFS_VALUE(const auto saved, ledger.find(id));
+    if (!saved) DFS_CHECK(release_predecessors(rows, id));  // the vault does not want it
   }
   // The snapshot may have objects whose use a late index has not passed on.
   if (has_new_snapshot) {

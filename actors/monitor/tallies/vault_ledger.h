@@ -15,8 +15,10 @@ class VaultLedger {
   VaultLedger(PendingRows& rows, VaultRow& vault) : rows_(rows), vault_(vault) {}
 
   Result<std::optional<SavedRow>> find(ObjectId id) { return rows_.get<SavedRow>(keys::saved(id)); }
-  // Without a row, it erases the former one.
+  // Without a row, it erases the former one. An object outside of the queue needs no predecessors.
   Result<void> store(ObjectId id, const std::optional<SavedRow>& row);
+  // The same for a row that the bucket has not proven. The predecessors stay.
+  Result<void> presume(ObjectId id, const std::optional<SavedRow>& row);
 
   // Decides whether points need a live object from now on. `is_old`: the ledger has not seen all
   // its uses, so any snapshot may have it.
@@ -39,6 +41,6 @@ class VaultLedger {
 };
 
 // Once for each command, after the tallies. Without a vault it writes nothing.
-Result<void> follow_for_vault(PendingRows& rows);
+Result<void> follow_for_vault(PendingRows& rows, uint32_t level);
 
 }  // namespace dfs

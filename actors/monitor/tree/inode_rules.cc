@@ -12,14 +12,14 @@ namespace {
 
 // Mounts apply the rules of these fields as the heads do, or the fields refuse nothing.
 constexpr std::string_view kKnownToMounts[] = {
-    "type",       "mode",        "uid",         "gid",         "size",           "links",
-    "entries",    "parent",      "created_ms",  "modified_ms", "version",        "fence",
-    "crc32c",     "block_bytes", "content",     "slices",      "since",          "since_ms",
-    "pool",       "acl",         "default_acl", "encrypted",   "crc32c_unknown", "retention_ms",
-    "mode_known", "times_ns",    "name",        "accessed_ns", "changed_ms",     "device",
-    "sliced",     "unfinished",  "appends",     "etag",        "replaced",       "stays",
-    "by_put",     "written_ms",  "writer",      "amended",     "foreign",        "origin_ms",
-    "imported_ms"};
+    "type",        "mode",        "uid",         "gid",         "size",           "links",
+    "entries",     "parent",      "created_ms",  "modified_ms", "version",        "fence",
+    "crc32c",      "block_bytes", "content",     "slices",      "since",          "since_ms",
+    "pool",        "acl",         "default_acl", "encrypted",   "crc32c_unknown", "retention_ms",
+    "mode_known",  "times_ns",    "name",        "accessed_ns", "changed_ms",     "device",
+    "sliced",      "unfinished",  "appends",     "etag",        "replaced",       "stays",
+    "by_put",      "written_ms",  "writer",      "amended",     "foreign",        "origin_ms",
+    "imported_ms", "stamp"};
 
 using FieldSet = std::bitset<detail::FieldList::kFieldsMax>;
 

@@ -328,6 +328,7 @@ InodeInfo info_of(Ino ino, const InodeRow& row) {
   info.list_bits = row.mode & bits_of_list(row.acl);
   info.encrypted = row.encrypted;
   info.crc32c_known = !row.crc32c_unknown;
+  if (row.crc32c_unknown) info.stamp = row.stamp;
   info.modified_ns = static_cast<uint32_t>(row.times_ns & ((1u << 20) - 1));
   info.changed_ms = row.changed_ms != 0 ? row.changed_ms : row.since_ms;
   constexpr int64_t kNsPerMs = 1'000'000;

@@ -43,6 +43,7 @@ void VersionedRows::note(std::string topic, std::map<std::string, std::string> f
 void VersionedRows::date_content(InodeRow& file) const {
   if (level_ >= kServersLevel) file.written_ms = time_ms();
   file.origin_ms = file.imported_ms = 0;
+  if (level_ >= kSafeDefaultsLevel) file.stamp = content_stamp(index(), time_ms(), file.crc32c);
 }
 
 // Most files never change again. Their rows need no second time.
@@ -91,7 +92,7 @@ Result<void> VersionedRows::settle() {
   if (level_ >= kSharingLevel) DFS_CHECK(index_shares(changes));
   DFS_CHECK(charge_quotas(changes));
   DFS_CHECK(keep_tallies(changes));
-  DFS_CHECK(follow_for_vault(*this));
+  DFS_CHECK(follow_for_vault(*this, level_));
   involve(requester_.uid);
   DFS_CHECK(list_for_audience(*this, level_, involved_));
   const auto kept = get<KeptRow>(keys::kept());

@@ -9,6 +9,7 @@
 #include "actors/monitor/tallies/vault_ledger.h"
 #include "actors/monitor/vault/operations.h"
 #include "actors/monitor/vault/shapes.h"
+#include "messages/feature_levels.h"
 
 namespace dfs {
 
@@ -50,13 +51,19 @@ Result<void> set_absence(VersionedRows& rows, ObjectId id, Absence from, Absence
   return {};
 }
 
-Result<bool> awaits_fetch(VersionedRows& rows, const ObjectRow& object,
-                          const FinishFetch& command) {
+// A healing ends the move of its object. That move cannot read the lost blocks, and the nodes may
+// take its new ones for strays from now on. The mover comes back to the object in its next pass.
+Result<bool> admit_fetch(VersionedRows& rows, const ObjectRow& object, const FinishFetch& command) {
   if (object.state != ObjectState::live) return false;
   if (command.lost_groups.empty()) return object.absence != Absence::none;
-  DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
-  return object.groups == command.lost_groups &&
-         !std::ranges::contains(moves, command.stored.layout.object, &ObjectMove::object);
+  if (object.groups != command.lost_groups) return false;
+  DFS_VALUE(std::vector<ObjectMove> moves, moves_under_way(rows));
+  const ObjectId id = command.stored.layout.object;
+  if (std::erase_if(moves, [id](const ObjectMove& move) { return move.object == id; }) == 0)
+    return true;
+  if (rows.level() < kSafeDefaultsLevel) return false;
+  rows.put(keys::kMoving, MovingRow{std::move(moves)});
+  return true;
 }
 
 }  // namespace
@@ -100,7 +107,7 @@ Result<Done> mark_away(VersionedRows& rows, const MarkAway& command) {
     const bool is_saved = saved && (saved->is_whole() || saved->is_due_at(vault.point.index));
     if (saved && !saved->is_whole()) {
       const SavedRow whole{.size = saved->size, .sent = saved->size, .stamp = saved->stamp};
-      DFS_CHECK(ledger.store(id, is_saved ? std::optional(whole) : std::nullopt));
+      DFS_CHECK(is_saved ? ledger.presume(id, whole) : ledger.store(id, std::nullopt));
     }
     if (object.size > 0) object.absence = is_saved ? Absence::in_vault : Absence::lost;
     object.code = {};
@@ -135,7 +142,7 @@ Result<Done> finish_fetch(VersionedRows& rows, const FinishFetch& command) {
   const std::string name = "object " + std::to_string(layout.object);
   if (const char* why = layout.invalid()) return Error{Code::invalid, name + ": " + why};
   DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(layout.object)));
-  DFS_VALUE(const bool is_wanted, row ? awaits_fetch(rows, *row, command) : Result(false));
+  DFS_VALUE(const bool is_wanted, row ? admit_fetch(rows, *row, command) : Result(false));
   if (!is_wanted) {
     return Error{Code::conflict, name + " does not wait for the vault"};
   }

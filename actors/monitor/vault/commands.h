@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/monitor/rows/commands.h"
 #include "actors/monitor/rows/vault_rows.h"
 
 namespace dfs {
@@ -161,6 +162,21 @@ struct FinishFetch {
   uint32_t crc32c = 0;
   std::vector<GroupId> lost_groups = {};  // not empty: it is on these, but they have lost a block
   DFS_MESSAGE(FinishFetch, stored, size, crc32c, lost_groups)
+};
+
+// The leader has stored the predecessor of a lost successor under a new number.
+struct HealSuccessor {
+  ObjectId lost = 0;
+  StoredObject stored = {};
+  uint32_t crc32c = 0;  // of the stored bytes
+  DFS_NUMBERED_MESSAGE(HealSuccessor, 990, lost, stored, crc32c)
+};
+
+// The leader has copied members of a lost pack from its predecessors into a new pack.
+struct HealMembers {
+  StoredPack pack = {};
+  std::vector<PackMove> moves = {};  // as in PackObjects
+  DFS_NUMBERED_MESSAGE(HealMembers, 994, pack, moves)
 };
 
 // It only makes the event.

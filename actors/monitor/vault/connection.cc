@@ -52,8 +52,8 @@ Result<std::shared_ptr<vault::Store>> VaultConnection::open_store(const VaultSet
   }
   auto store = std::make_shared<vault::Store>(own.open(settings.place, key), settings.place.address,
                                               settings.cluster, own.secret, writes);
-  std::erase_if(opened_, [](const auto& each) { return each.expired(); });
-  opened_.push_back(store);
+  std::erase_if(opened_, [](const auto& each) { return each.store.expired(); });
+  opened_.push_back({store, [=, this] { return open_store(settings, key, writes); }});
   return store;
 }
 
@@ -67,14 +67,31 @@ Result<OpenVault> VaultConnection::open() {
     store_for_ = wanted;
   }
   DFS_VALUE(ProofRow proof, proof_of(rows));
-  return OpenVault{row, std::move(settings), store_, &courier_, std::move(proof), &machinery_};
+  return OpenVault{row, std::move(settings), store_, this, std::move(proof), &machinery_};
 }
 
 void VaultConnection::cancel() {
-  for (const auto& each : std::exchange(opened_, {})) {
-    if (const auto store = each.lock()) store->cancel();
+  renew();
+  opened_.clear();
+}
+
+void VaultConnection::renew() {
+  for (Opened& each : opened_) {
+    if (const auto store = each.store.lock()) store->cancel();
+    each.is_outdated = true;
   }
   store_.reset();
+}
+
+std::shared_ptr<vault::Store> VaultConnection::renewed(const std::shared_ptr<vault::Store>& store) {
+  const auto is_it = [&](const Opened& each) { return each.store.lock() == store; };
+  const auto former = std::ranges::find_if(opened_, is_it);
+  if (former == opened_.end() || !former->is_outdated) return nullptr;
+  if (!former->next) {
+    const Result<std::shared_ptr<vault::Store>> next = former->open_again();
+    if (next) former->next = *next;
+  }
+  return former->next;
 }
 
 bool VaultConnection::has_claim(const VaultRow& row) const {

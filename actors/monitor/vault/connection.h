@@ -1,6 +1,8 @@
 // The leader's way to the bucket of its vault.
 #pragma once
 
+#include <functional>
+#include <list>
 #include <memory>
 #include <vector>
 
@@ -11,18 +13,18 @@
 
 namespace dfs {
 
+class VaultConnection;
+
 // The vault as one step sees it. The step keeps this bucket, also if the cluster gets another one.
 struct OpenVault {
-  // As Courier::call().
+  // As VaultConnection::call().
   template <class Work>
-  auto call(Work work) const {
-    return courier->call(store, std::move(work));
-  }
+  auto call(Work work) const;
 
   VaultRow row;
   VaultSettingsRow settings;
   std::shared_ptr<vault::Store> store;
-  vault::Courier* courier = nullptr;
+  VaultConnection* connection = nullptr;
   ProofRow proof = {};
   const archive::Machinery* machinery = nullptr;  // builds the table of a point
 };
@@ -44,8 +46,18 @@ class VaultConnection {
   // `unsupported` if this head can have no vault.
   Result<std::shared_ptr<vault::Store>> open_store(const VaultSettingsRow& settings,
                                                    const VaultKey& key, bool writes);
-  void cancel();  // ends the requests of all stores so far
   vault::Courier& courier() { return courier_; }
+  void cancel();  // ends the requests of all stores so far
+  void renew();   // the same, but call() repeats them with the present sealing key
+  // As Courier::call().
+  template <class Work, class Outcome = std::invoke_result_t<Work&, vault::Store&>>
+  Task<Outcome> call(std::shared_ptr<vault::Store> store, Work work) {
+    while (true) {
+      Outcome outcome = DFS_AWAIT(courier_.call(store, work));
+      if (outcome.code() == Code::cancelled) store = renewed(store);
+      if (outcome.code() != Code::cancelled || !store) co_return outcome;
+    }
+  }
   const std::string& trouble() const { return courier_.trouble(); }
 
   // Whether the cluster has a claim for its present incarnation.
@@ -62,18 +74,32 @@ class VaultConnection {
   uint64_t bytes_per_second() const;
 
  private:
+  struct Opened {
+    std::weak_ptr<vault::Store> store;
+    std::function<Result<std::shared_ptr<vault::Store>>()> open_again;
+    bool is_outdated = false;                 // it has a former sealing key
+    std::shared_ptr<vault::Store> next = {};  // which takes its place
+  };
+
+  // Null if the store was cancelled for good.
+  std::shared_ptr<vault::Store> renewed(const std::shared_ptr<vault::Store>& store);
   Result<VaultPoint> first_foreign(const std::vector<std::string>& listed) const;
   Task<Result<void>> give_way(uint64_t token, Error why, VaultPoint foreign = {});
 
   const Leadership& head_;
   const archive::Machinery& machinery_;
   vault::Courier courier_;
-  std::vector<std::weak_ptr<vault::Store>> opened_;
+  std::list<Opened> opened_;
   std::shared_ptr<vault::Store> store_;
   std::pair<std::string, VaultRole> store_for_;  // the wrapped key changes with each AddVault
   Instant counted_since_ = {};
   uint64_t counted_ = 0;
   uint64_t rate_ = 0;  // of the time before
 };
+
+template <class Work>
+auto OpenVault::call(Work work) const {
+  return connection->call(store, std::move(work));
+}
 
 }  // namespace dfs

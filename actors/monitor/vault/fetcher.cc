@@ -3,7 +3,8 @@
 #include "actors/monitor/cluster/pool_room.h"
 #include "actors/monitor/jobs/proposal.h"
 #include "actors/monitor/rows/object_kinds.h"
-#include "actors/monitor/vault/chunk_window.h"
+#include "actors/monitor/rows/predecessor_rows.h"
+#include "actors/monitor/vault/predecessor_fetch.h"
 #include "actors/monitor/vault/shapes.h"
 #include "messages/feature_levels.h"
 
@@ -21,6 +22,23 @@ constexpr size_t kFetchFailuresMax = 1024;
 constexpr Duration kFetchAgain = std::chrono::seconds(2);
 constexpr Duration kFetcherIdle = std::chrono::hours(1);  // entries of the log wake it
 constexpr Backoff kFetcherRetry(std::chrono::milliseconds(500), std::chrono::seconds(10));
+constexpr Duration kOtherFetchLooks = std::chrono::milliseconds(50);
+
+// The flow of another job may end at any wait.
+class FetchMark {
+ public:
+  FetchMark(std::map<ObjectId, bool>& under_way, ObjectId id, bool is_awaited)
+      : under_way_(under_way), id_(id) {
+    under_way_[id] = is_awaited;
+  }
+  ~FetchMark() { under_way_.erase(id_); }
+  FetchMark(const FetchMark&) = delete;
+  FetchMark& operator=(const FetchMark&) = delete;
+
+ private:
+  std::map<ObjectId, bool>& under_way_;
+  const ObjectId id_;
+};
 
 }  // namespace
 
@@ -107,7 +125,7 @@ Task<Result<JobStep>> Fetcher::fetch_page(JobGate* gate) {
     if (background_.has_failed()) break;
     next_ = id + 1;
     if (row) row = in_vault(id);
-    if (row && !under_way_.contains(id)) background_.start(fetch(id, *row, gate), memory);
+    if (row && !joins(id)) background_.start(fetch(id, *row, gate), memory);
   }
   Result<void> outcome = background_.take_outcome();
   if (page.empty()) {
@@ -129,8 +147,10 @@ Task<Result<JobStep>> Fetcher::heal_page(JobGate* gate) {
   if (!has_vault() || head_.cluster.level() < kFencingLevel || world_.may_be_outdated())
     co_return JobStep();
   DFS_CO_VALUE(const bool is_due, losses_.is_due());
-  if (!is_due) co_return JobStep();
-  DFS_CO_VALUE(const auto suspects, losses_.next_suspects());
+  std::optional<std::vector<ObjectId>> suspects;
+  if (is_due) {
+    DFS_CO_VALUE(suspects, losses_.next_suspects());
+  }
   if (!suspects) {
     const NoteHealed note{std::exchange(healed_, 0)};
     if (note.objects > 0) DFS_AWAIT_OK(apply_command(head_, note));
@@ -143,19 +163,31 @@ Task<Result<JobStep>> Fetcher::heal_page(JobGate* gate) {
     if (!lost || !*lost) continue;
     const uint64_t memory = ChunkWindow::memory_for((*lost)->size);
     DFS_AWAIT(healings_.await_room(memory));
-    healings_.start(heal(id, **lost, gate), memory);
+    if (!joins(id)) healings_.start(bring(id, **lost, gate), memory);
   }
   const Result<void> healed = DFS_AWAIT(healings_.join());
   if (!healed || !searched) losses_.repeat_soon();
   co_return JobStep{.more = true, .outcome = healed ? searched : healed};
 }
 
-// The row keeps its layout until the commit, so readers still get the blocks that are left.
-Task<Result<void>> Fetcher::heal(ObjectId id, ObjectRow row, JobGate* gate) {
-  under_way_[id] = false;
-  const Result<void> brought = DFS_AWAIT(bring(id, std::move(row), gate));
-  under_way_.erase(id);
-  co_return brought;
+// Whether the object is under way. The pause of the job that fetches it then stops it no longer.
+bool Fetcher::joins(ObjectId id) {
+  const auto known = under_way_.find(id);
+  if (known != under_way_.end()) known->second = true;
+  return known != under_way_.end();
+}
+
+Task<Result<void>> Fetcher::bring_for(ObjectId id, JobGate* gate, std::function<bool()> has_ended) {
+  if (joins(id)) {
+    while (joins(id)) DFS_AWAIT(sleep(head_.bus, kOtherFetchLooks));
+    co_return Result<void>();
+  }
+  std::optional<ObjectRow> row = in_vault(id);
+  if (!row && !world_.may_be_outdated()) {
+    DFS_CO_VALUE(row, healable_object(head_.table, id));
+  }
+  if (!row) co_return Result<void>();
+  co_return DFS_AWAIT(bring(id, std::move(*row), gate, std::move(has_ended)));
 }
 
 Result<void> Fetcher::want(const std::vector<ObjectId>& objects) {
@@ -166,9 +198,8 @@ Result<void> Fetcher::want(const std::vector<ObjectId>& objects) {
       trouble = failed->second.text;
       if (head_.bus.now() < failed->second.again) continue;
     }
-    if (const auto known = under_way_.find(id); known != under_way_.end()) {
-      known->second = true;
-    } else if (const std::optional<ObjectRow> row = in_vault(id)) {
+    if (joins(id)) continue;
+    if (const std::optional<ObjectRow> row = in_vault(id)) {
       const uint64_t memory = ChunkWindow::memory_for(row->size);
       if (awaited_.has_room(memory)) awaited_.start(fetch(id, *row, nullptr), memory);
     }
@@ -179,9 +210,7 @@ Result<void> Fetcher::want(const std::vector<ObjectId>& objects) {
 
 // Without a gate, a reader waits for the object.
 Task<Result<void>> Fetcher::fetch(ObjectId id, ObjectRow row, JobGate* gate) {
-  under_way_[id] = gate == nullptr;
   const Result<void> brought = DFS_AWAIT(bring(id, std::move(row), gate));
-  under_way_.erase(id);
   failures_.erase(id);
   if (brought || !in_vault(id)) co_return Result<void>();
   if (failures_.size() == kFetchFailuresMax) failures_.erase(failures_.begin());
@@ -189,9 +218,12 @@ Task<Result<void>> Fetcher::fetch(ObjectId id, ObjectRow row, JobGate* gate) {
   co_return brought;
 }
 
-Task<void> Fetcher::pass_gate(ObjectId id, JobGate* gate, uint64_t bytes) {
+Task<void> Fetcher::pass_gate(ObjectId id, JobGate* gate, std::function<bool()> has_ended,
+                              uint64_t bytes) {
   if (gate == nullptr) co_return;
-  const std::function<bool()> is_awaited = [this, id] { return under_way_.at(id); };
+  const std::function<bool()> is_awaited = [this, id, has_ended] {
+    return under_way_.at(id) || (has_ended && has_ended());
+  };
   (void)DFS_AWAIT(gate->pass(bytes, is_awaited));
 }
 
@@ -211,21 +243,49 @@ Result<ObjectLabel> Fetcher::label_for(ObjectId id, const ObjectRow& row,
   return label;
 }
 
-Task<Result<void>> Fetcher::bring(ObjectId id, ObjectRow row, JobGate* gate) {
+// The row keeps its layout until the commit, so readers still get the blocks that are left.
+Task<Result<void>> Fetcher::bring(ObjectId id, ObjectRow row, JobGate* gate,
+                                  std::function<bool()> has_ended) {
+  const FetchMark mark(under_way_, id, gate == nullptr);
   Rows rows(head_.table);
-  DFS_CO_VALUE(const PoolId pool_id, meant_pool(rows, row.groups.front()));
-  const PoolView pool = head_.cluster.pool(pool_id);
+  DFS_CO_VALUE(const PoolId pool, meant_pool(rows, row.groups.front()));
   const Result<void> fits =
-      PoolRoom(head_.cluster, head_.members, pool, false).check_fits(row.size);
+      PoolRoom(head_.cluster, head_.members, head_.cluster.pool(pool), false).check_fits(row.size);
   if (fits.code() == Code::no_space) co_return fits;
 
-  DFS_CO_VALUE(const SavedRow saved, rows.require<SavedRow>(keys::saved(id)));
-  ChunkWindow window(head_.bus, connection_, id, saved,
-                     std::bind_front(&Fetcher::pass_gate, this, id, gate));
+  const ChunkWindow::Gate before_bytes =
+      std::bind_front(&Fetcher::pass_gate, this, id, gate, std::move(has_ended));
+  DFS_CO_VALUE(auto saved, sent_object(rows, id));
+  if (row.absence != Absence::none) {
+    DFS_CO_VALUE(saved, rows.require<SavedRow>(keys::saved(id)));
+  }
+  std::optional<Error> damage;
+  if (saved) {
+    DFS_AWAIT_VALUE(damage, bring_own(id, row, *saved, before_bytes));
+  }
+  bool has_come = saved && !damage;
+  if (!has_come) {
+    DFS_AWAIT_VALUE(has_come, heal_from_predecessors(&world_, &connection_, id, before_bytes));
+  }
+  if (has_come && row.absence == Absence::none) ++healed_;
+  // A pack stays in the vault if no predecessor has some of its members.
+  if (damage && (!has_come || in_vault(id))) DFS_AWAIT_OK(give_up(id, *damage));
+  co_return Result<void>();
+}
+
+// Returns the damage if the keys of the object are bad.
+Task<Result<std::optional<Error>>> Fetcher::bring_own(ObjectId id, ObjectRow row, SavedRow saved,
+                                                      ChunkWindow::Gate gate) {
+  Rows rows(head_.table);
+  DFS_CO_VALUE(const PoolId pool, meant_pool(rows, row.groups.front()));
+  ChunkWindow window(head_.bus, connection_, id, saved, std::move(gate));
   Result<vault::Chunk> first = DFS_AWAIT(window.chunk(0));
-  if (window.damage()) co_return DFS_AWAIT(give_up(id, *window.damage()));
+  if (window.damage()) co_return window.damage();
   DFS_CO_CHECK(first);
-  ObjectArrival order{id, {}, pool.name, world_.grants.make(id, BlockRight::write, superuser())};
+  ObjectArrival order{id,
+                      {},
+                      head_.cluster.pool(pool).name,
+                      world_.grants.make(id, BlockRight::write, superuser())};
   DFS_CO_VALUE(order.label, label_for(id, row, first->label));
   first->bytes = {};  // the window decides how long they stay
   order.read = std::bind_front(&ChunkWindow::read, &window);
@@ -238,9 +298,9 @@ Task<Result<void>> Fetcher::bring(ObjectId id, ObjectRow row, JobGate* gate) {
     return apply_command(head_, std::move(finish));
   };
   const Result<void> stored = DFS_AWAIT(world_.nodes.store(std::move(order)));
-  if (stored && row.absence == Absence::none) ++healed_;
-  if (stored || (!window.damage() && !has_other_bytes)) co_return stored;
-  co_return DFS_AWAIT(give_up(id, window.damage().value_or(stored.error())));
+  if (stored) co_return std::optional<Error>();
+  if (!window.damage() && !has_other_bytes) co_return stored.error();
+  co_return std::optional(window.damage().value_or(stored.error()));
 }
 
 Task<Result<void>> Fetcher::give_up(ObjectId id, Error why) {

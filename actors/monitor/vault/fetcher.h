@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "actors/monitor/vault/chunk_window.h"
 #include "actors/monitor/vault/loss_search.h"
 #include "actors/monitor/vault/writer.h"
 
@@ -27,6 +28,9 @@ class Fetcher final : public LeaderJob {
 
   // A reader waits for these objects, and will ask again. An error says why they do not come.
   Result<void> want(const std::vector<ObjectId>& objects);
+  // Another job cannot read this object. The fetch obeys the gate of that job, until the job has
+  // ended or anybody else needs the object. It does nothing if the vault lacks the content.
+  Task<Result<void>> bring_for(ObjectId id, JobGate* gate, std::function<bool()> has_ended);
   bool is_under_way(ObjectId id) const { return under_way_.contains(id); }
   const std::string& trouble() const { return trouble_; }
 
@@ -43,18 +47,21 @@ class Fetcher final : public LeaderJob {
   Task<Result<JobStep>> regain_shapes();
   bool has_vault() const;
   Task<Result<JobStep>> heal_page(JobGate* gate);
-  Task<Result<void>> heal(ObjectId id, ObjectRow row, JobGate* gate);
   Task<Result<void>> fetch(ObjectId id, ObjectRow row, JobGate* gate);
-  Task<Result<void>> bring(ObjectId id, ObjectRow row, JobGate* gate);
+  bool joins(ObjectId id);
+  Task<Result<void>> bring(ObjectId id, ObjectRow row, JobGate* gate,
+                           std::function<bool()> has_ended = {});
+  Task<Result<std::optional<Error>>> bring_own(ObjectId id, ObjectRow row, SavedRow saved,
+                                               ChunkWindow::Gate gate);
   Task<Result<void>> give_up(ObjectId id, Error why);
-  Task<void> pass_gate(ObjectId id, JobGate* gate, uint64_t bytes);
+  Task<void> pass_gate(ObjectId id, JobGate* gate, std::function<bool()> has_ended, uint64_t bytes);
   Result<ObjectLabel> label_for(ObjectId id, const ObjectRow& row, const std::string& stored) const;
 
   const VaultWorld& world_;
   const Leadership& head_;
   VaultConnection& connection_;
   ObjectId next_ = 0;
-  std::map<ObjectId, bool> under_way_;  // whether a reader waits for it
+  std::map<ObjectId, bool> under_way_;  // whether a reader or another job waits for it
   std::map<ObjectId, Failure> failures_;
   std::string trouble_;
   LossSearch losses_{head_};

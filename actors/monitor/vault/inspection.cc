@@ -68,7 +68,7 @@ Task<Result<void>> Inspection::remove(std::vector<std::string> names) {
 
 Task<Result<void>> Inspection::remove_one(std::string name) {
   const auto remove_key = [name](vault::Store& store) { return store.remove(name); };
-  const Result<void> removed = DFS_AWAIT(open.courier->call(deleter_, remove_key));
+  const Result<void> removed = DFS_AWAIT(connection_.call(deleter_, remove_key));
   if (removed.code() == Code::denied || removed.code() == Code::invalid) {
     found.refusal = removed.error().text;
     co_return Result<void>();

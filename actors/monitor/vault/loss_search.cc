@@ -4,6 +4,7 @@
 #include "actors/monitor/rows/census_rows.h"
 #include "actors/monitor/rows/move_rows.h"
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/rows/predecessor_rows.h"
 #include "messages/blocks.h"
 
 namespace dfs {
@@ -13,17 +14,19 @@ namespace {
 constexpr size_t kSearchedRowsAtOnce = 512;
 constexpr Duration kBlockListAnswer = std::chrono::seconds(5);
 
-// Nothing unless the object lives, belongs on the nodes, and is in the vault.
+}  // namespace
+
 Result<std::optional<ObjectRow>> healable_object(Table& table, ObjectId id) {
   Rows rows(table);
-  DFS_VALUE(const auto saved, rows.get<SavedRow>(keys::saved(id)));
   DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(id)));
-  const bool is_home = row && row->has_own_bytes() && row->absence == Absence::none;
-  if (!is_home || !saved || (!saved->is_whole() && saved->mend_until == 0)) row.reset();
+  if (!row || !row->has_own_bytes() || row->absence != Absence::none)
+    return std::optional<ObjectRow>();
+  DFS_VALUE(const auto saved, sent_object(rows, id));
+  if (saved) return row;
+  DFS_VALUE(const auto predecessors, table.get(keys::predecessors(id)));
+  if (!predecessors) row.reset();
   return row;
 }
-
-}  // namespace
 
 // The repair waits for such a node too. A download costs more than that wait.
 bool LossSearch::is_awaited(NodeId node) const {

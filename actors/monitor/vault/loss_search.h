@@ -11,6 +11,9 @@
 
 namespace dfs {
 
+// Nothing unless the object lives and belongs on the nodes, and the vault has it or predecessors.
+Result<std::optional<ObjectRow>> healable_object(Table& table, ObjectId id);
+
 class LossSearch {
  public:
   explicit LossSearch(const Leadership& head) : head_(head) {}

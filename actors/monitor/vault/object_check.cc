@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/jobs/proposal.h"
+#include "actors/monitor/rows/predecessor_rows.h"
 
 namespace dfs {
 
@@ -68,7 +69,12 @@ Result<std::optional<ObjectRow>> ObjectCheck::live_object(ObjectId id) {
 
 Task<Result<void>> ObjectCheck::judge(ObjectId id, Chunks listed) {
   DFS_CO_VALUE(const auto row, Rows(head_.table).get<SavedRow>(keys::saved(id)));
-  const bool is_over = row && row->died != 0 && row->died <= floor_ && row->queued == 0;
+  bool is_over = row && row->died != 0 && row->died <= floor_ && row->queued == 0;
+  if (is_over) {
+    Rows rows(head_.table);
+    DFS_CO_VALUE(const bool is_kept, is_predecessor(rows, id));
+    is_over = !is_kept;
+  }
   if (!row || is_over) {
     if (is_over) checked_.forget.push_back(id);
     if (floor_ != 0 && !listed.empty()) needless_[id] = std::move(listed);

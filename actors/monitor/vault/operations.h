@@ -40,6 +40,10 @@ Result<Done> finish_fetch(VersionedRows& rows, const FinishFetch& command);
 Result<Done> note_healed(VersionedRows& rows, const NoteHealed& command);
 Result<Done> note_lost(VersionedRows& rows, const NoteLost& command);
 
+// heal_operations.cc
+Result<Done> heal_successor(VersionedRows& rows, const HealSuccessor& command);
+Result<Done> heal_members(VersionedRows& rows, const HealMembers& command);
+
 // shapes.cc
 Result<Done> regain_shape(VersionedRows& rows, const RegainShape& command);
 

@@ -39,6 +39,11 @@ Task<Result<bool>> PointMaker::advance(const OpenVault* open, JobGate* gate) {
     DFS_AWAIT_OK(world_.connection.claim(*open));
     co_return true;
   }
+  DFS_CO_VALUE(const bool lacks_tallies, must_build_tallies());
+  if (lacks_tallies) {
+    DFS_AWAIT_OK(apply_command(head_, BuildTallies()));
+    co_return true;
+  }
   if (row.walk_from != 0) {
     Rows rows(head_.table);
     DFS_CO_VALUE(const auto totals, complete_totals(rows));
@@ -73,6 +78,14 @@ bool PointMaker::is_due(const OpenVault& open) const {
   if (since_ms >= 0 && static_cast<uint64_t>(since_ms) < open.settings.every_ms) return false;
   return last.index < open.row.revised || open.row.unreadable > 0 ||
          world_.lag.has_change_after(last.index);
+}
+
+// The queue follows from the tallies. A pause of the job that builds them must not stop the points.
+Result<bool> PointMaker::must_build_tallies() const {
+  if (!settings_of(head_.table, job::kIndex).paused) return false;
+  Rows rows(head_.table);
+  DFS_VALUE(const auto totals, complete_totals(rows));
+  return !totals || totals->has_late_indexes;
 }
 
 // Whether the queue has each object that the present table needs, and that the vault lacks.

@@ -43,6 +43,7 @@ class PointMaker {
 
   Task<Result<bool>> advance(const OpenVault* open, JobGate* gate);
   bool is_due(const OpenVault& open) const;
+  Result<bool> must_build_tallies() const;
   Result<bool> knows_all_needs() const;
   Task<Result<void>> look_at_bucket(const OpenVault* open);
   Task<Result<void>> confirm_claim(const OpenVault* open);

@@ -1,6 +1,7 @@
 // What an administrator changes about the vault.
 #include <algorithm>
 
+#include "actors/monitor/rows/predecessor_rows.h"
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/vault/operations.h"
 #include "actors/monitor/vault/saved_kit.h"
@@ -185,7 +186,8 @@ Result<Pruned> clear_vault(VersionedRows& rows, const ClearVault& command) {
   DFS_VALUE(const auto vault, rows.get<VaultRow>(keys::kVault));
   if (!vault || vault->role != VaultRole::removed) return Pruned{};
   Pruned done;
-  for (const std::string_view prefix : {keys::kSaved, keys::kVaultQueue, keys::kOwnPoints}) {
+  for (const std::string_view prefix : {keys::kSaved, keys::kVaultQueue, keys::kOwnPoints,
+                                        keys::kPredecessors, keys::kKeptForNew}) {
     DFS_VALUE(const auto found, rows.first_keys(std::string(prefix), command.limit));
     for (const std::string& key : found) rows.erase<MarkRow>(key);
     done.more = done.more || found.size() == command.limit;

@@ -60,7 +60,7 @@ void VaultJobs::stop() {
 }
 
 void VaultJobs::applied(const Command& command) {
-  if (command.type == UseSealingKey::kType) connection_.cancel();  // its stores have the former key
+  if (command.type == UseSealingKey::kType) connection_.renew();  // its stores have the former key
   if (runner_ == nullptr) return;
   switch (command.type == ResumeVault::kType ? Type::KeepVault : command.type) {
     case Type::RemoveVault:

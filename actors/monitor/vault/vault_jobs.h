@@ -29,6 +29,7 @@ class VaultJobs {
   Result<void> want(const std::vector<ObjectId>& objects);  // as Fetcher::want()
   Result<VaultCheck> check(const CheckVault& request);
   VaultConnection& connection() { return connection_; }
+  Fetcher& fetcher() { return fetcher_; }
   Errands& errands() { return errands_; }
 
   // Fills in `vault`, and adds to `warnings`. Returns why the health is not "ok".

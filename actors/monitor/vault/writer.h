@@ -8,12 +8,17 @@
 
 namespace dfs {
 
+class PoolKeys;
+class UploadKeeper;
+
 // What the jobs of the vault need. All of it outlives them.
 struct VaultWorld {
   const Leadership& head;
   Disk& disk;
   PackStore& nodes;
   Grants& grants;
+  const PoolKeys& pool_keys;
+  UploadKeeper& uploads;
   std::function<bool()> is_short_of_space;
   std::function<bool()> may_be_outdated;  // the heads may run on an old copy of their data
   archive::Machinery machinery;           // for the tables of points

@@ -20,6 +20,7 @@
 #include "tests/sim/mounts/audit.h"
 #include "tests/sim/nemesis.h"
 #include "tests/sim/vault/operator_kit.h"
+#include "tests/sim/vault/restore_ordeal.h"
 
 namespace dfs::sim::everything {
 
@@ -326,7 +327,7 @@ class Run {
     return await_end_of_jobs(stage_) && check_promises() && check_counts() && try_health() &&
            harm_bucket() && lose_blocks() &&
            stage_.must("freeing all space", empty_cluster(stage_)) && is_healthy() &&
-           (drill_ || has_no_finding(stage_)) && harm_time() && rebuild();
+           (drill_ || has_no_finding(stage_)) && harm_time() && rebuild() && restore_rotten_files();
   }
 
   // A run with a vault has its own ordeals.
@@ -357,6 +358,9 @@ class Run {
     return (world_.random().chance(0.6) || ordeal.return_to_past()) &&
            (world_.random().chance(0.85) || ordeal.set_clocks_back());
   }
+
+  // The cluster is of no use afterwards.
+  bool restore_rotten_files() { return !drill_ || RestoreOrdeal(stage_, *drill_).run(); }
 
   // A cluster with a vault would restore from that.
   bool rebuild() {
