@@ -29,7 +29,9 @@ dfs_library(dfs_client
   cache/opened_files.cc
   operations/administration.cc
   client.cc
+  operations/byte_copy.cc
   operations/events.cc
+  operations/following.cc
   operations/heads.cc
   invite.cc
   key_change.cc

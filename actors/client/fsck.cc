@@ -7,6 +7,7 @@
 
 #include "actors/client/deep_paths.h"
 #include "actors/client/operations/client_state.h"
+#include "actors/client/operations/following.h"
 #include "actors/client/operations/locate.h"
 #include "actors/client/recovery/former_check.h"
 #include "actors/client/transfers/node_health.h"
@@ -36,13 +37,13 @@ std::string of_block(const BlockSurvey& block) {
 }
 
 // "storage/3 is silent, storage/4 lacks it": every holder without a good copy.
-std::string short_text(const BlockSurvey& block) {
+std::string short_text(const BlockSurvey& block, const std::string& otherwise) {
   std::string out;
   for (const CopyView& copy : block.copies) {
     if (copy.state == CopyState::good) continue;
     out += (out.empty() ? "" : ", ") + storage_address(copy.node) + " is " + name_of(copy.state);
   }
-  return out.empty() ? "the group has too few members" : out;
+  return out.empty() ? otherwise : out;
 }
 
 // A file, a former version in a bucket, or other former content.
@@ -50,7 +51,12 @@ struct Checked {
   std::string path;
   KeyName former = {};
   std::optional<FormerFile> kept = {};  // by history or by a snapshot
+  Following following = {};
   bool is_former() const { return !former.version.empty(); }
+  std::string why_short() const {
+    if (following.pool.empty()) return "the group has too few members";
+    return "the file still moves to the pool " + following.pool + "; see dfsctl tasks";
+  }
 };
 
 class Fsck {
@@ -64,6 +70,10 @@ class Fsck {
     DFS_AWAIT_VALUE(ClusterMap map, ask(GetMap{}));
     map_ = std::move(map);
     DFS_AWAIT_VALUE(const StatReply top, ask(Stat{options_.path, false}));
+    if (map_.pools.size() > 1) {
+      DFS_AWAIT_VALUE(const Following following, ask_following(&calls_, options_.path, deadline_));
+      some_follow_ = following.any;
+    }
     DFS_AWAIT(walk({options_.path, top.info}));
     DFS_AWAIT(until_fewer_than(1));
     if (!error_) DFS_AWAIT(check_former(top.info.ino));
@@ -191,27 +201,31 @@ class Fsck {
   }
 
   Task<void> check_file(Checked checked) {
-    std::optional<FileSurvey> file = DFS_AWAIT(look_at(checked));
-    if (file && !file->is_faultless() && !file->confirmed) {
+    std::optional<FileSurvey> file = DFS_AWAIT(look_at(&checked));
+    if (file && ((!file->is_faultless() && !file->confirmed) || checked.following.lacks_vault)) {
       DFS_AWAIT(sleep(bus_, kAskAgain));
-      file = DFS_AWAIT(look_at(checked));
+      file = DFS_AWAIT(look_at(&checked));
     }
     if (file) tell(checked, *file);
     --open_;
     step_.notify();
   }
 
-  Task<Result<FileSurvey>> survey_of(Checked checked) {
-    if (checked.is_former())
-      co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, checked.former, &packs_));
-    const OpenFile request = open_to_locate(checked.path);
+  Task<Result<FileSurvey>> survey_of(Checked* checked) {
+    if (checked->is_former())
+      co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, checked->former, &packs_));
+    if (some_follow_) {
+      DFS_AWAIT_VALUE(checked->following, ask_following(&calls_, checked->path, deadline_));
+    }
+    const OpenFile request = open_to_locate(checked->path);
     DFS_AWAIT_VALUE(OpenFileReply opened, ask(request));
     co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(opened), request, &packs_));
   }
 
   // Nothing when the file is gone. The owner of a bucket may lack the right to read a version.
-  Task<std::optional<FileSurvey>> look_at(Checked checked) {
-    Result<FileSurvey> file = DFS_AWAIT(survey_of(checked));
+  Task<std::optional<FileSurvey>> look_at(Checked* looked_at) {
+    Result<FileSurvey> file = DFS_AWAIT(survey_of(looked_at));
+    const Checked& checked = *looked_at;
     if (!file) {
       const bool is_closed = checked.is_former() && file.code() == Code::denied;
       if (file.error().has_reason(reason::kInVault)) {
@@ -227,6 +241,7 @@ class Fsck {
       }
       co_return std::nullopt;
     }
+    want_copies_of(checked.following, *file);
     co_return std::move(*file);
   }
 
@@ -253,6 +268,16 @@ class Fsck {
 
   void tell_faults(const Checked& checked, const FileSurvey& file) {
     for (const BlockSurvey& block : file.blocks) tell_block(checked, block);
+    if (checked.following.lacks_vault && file.complete() && !file.blocks.empty()) {
+      const BlockSurvey& first = file.blocks.front();
+      report({FsckFault::too_few_copies,
+              checked.path,
+              first.object,
+              first.index,
+              first.group,
+              {},
+              "the vault leaves its content out: " + checked.why_short()});
+    }
     if (file.checksum_right) return;
     report({FsckFault::wrong_checksum,
             checked.path,
@@ -283,19 +308,20 @@ class Fsck {
     for (const CopyView& copy : block.copies) {
       if (copy.state != CopyState::good) without.push_back(copy.node);
     }
+    const std::string why = short_text(block, checked.why_short());
     if (block.code.is_set()) {
       const std::string have = "has " + std::to_string(block.good_shards()) + " of " +
                                std::to_string(block.code.slots()) + " shards";
       const std::string need = ", and needs " + std::to_string(block.code.data) + " to be read";
       return finding(block.good() == 0 ? FsckFault::no_copy : FsckFault::too_few_copies, without,
-                     have + (block.good() == 0 ? need : "") + ": " + short_text(block));
+                     have + (block.good() == 0 ? need : "") + ": " + why);
     }
     if (block.good() == 0) {
-      finding(FsckFault::no_copy, without, "has no good copy: " + short_text(block));
+      finding(FsckFault::no_copy, without, "has no good copy: " + why);
     } else {
       finding(FsckFault::too_few_copies, without,
               "has " + std::to_string(block.good()) + " of " + std::to_string(block.wanted) +
-                  " copies: " + short_text(block));
+                  " copies: " + why);
     }
   }
 
@@ -409,6 +435,7 @@ class Fsck {
   FsckOptions options_;
   const Duration deadline_;
   ClusterMap map_;
+  bool some_follow_ = false;  // so each file needs a question
   PackSurveys packs_{kAskAgain};
   std::set<ObjectId> packs_counted_;
   PresentObjects present_;

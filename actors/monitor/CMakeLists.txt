@@ -93,6 +93,7 @@ dfs_library(dfs_monitor
   content/packs.cc
   content/replacement.cc
   content/reserve_objects.cc
+  content/sharing_rule.cc
   content/slice_tree.cc
   content/table_objects.cc
   content/whole_blocks.cc
@@ -129,6 +130,7 @@ dfs_library(dfs_monitor
   history/yield_history.cc
   jobs/carrier.cc
   jobs/evacuator.cc
+  jobs/file_rewriter.cc
   jobs/history_yield.cc
   jobs/job.cc
   jobs/job_runner.cc
@@ -185,11 +187,13 @@ dfs_library(dfs_monitor
   mounts/snapshot_gates.cc
   mounts/streams.cc
   mounts/whole_moments.cc
+  moves/follow.cc
   moves/move_objects.cc
   moves/move_orders.cc
   moves/move_queue.cc
   moves/move_walk.cc
   moves/retire_pool.cc
+  moves/sharer_search.cc
   moves/spread_walk.cc
   packing/queue_small_objects.cc
   packing/small_load.cc
@@ -250,6 +254,7 @@ dfs_library(dfs_monitor
   tree/bucket_rows.cc
   tree/count_quotas.cc
   tree/fences.cc
+  tree/followers.cc
   tree/former_homes.cc
   tree/former_rules.cc
   tree/given.cc
@@ -259,6 +264,7 @@ dfs_library(dfs_monitor
   tree/moments.cc
   tree/names.cc
   tree/policy_principals.cc
+  tree/pool_safety.cc
   tree/prune_orphans.cc
   tree/quota_paths.cc
   tree/quotas.cc

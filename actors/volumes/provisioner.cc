@@ -234,14 +234,7 @@ Task<Result<void>> Provisioner::copy_origin(const std::string& name, const Recor
                           .existing = trees::Existing::refuse,
                           .whole = true,
                           .jobs = kCopyJobs};
-  const Result<void> copied = DFS_AWAIT(trees::copy(client_, order, tracker));
-  if (copied.code() == Code::conflict) {
-    co_return Error{Code::invalid,
-                    "a class with an encrypted pool takes no copy of plain files; "
-                    "choose the class of the source (" +
-                        copied.error().text + ")"};
-  }
-  DFS_CO_CHECK(copied);
+  DFS_AWAIT_OK(trees::copy(client_, order, tracker));
   if (source.bytes == 0 && tracker.counts.bytes > record.bytes)
     co_return too_small(tracker.counts.bytes);
   // A copy makes missing directories. So it may end well although another process has cleared it.

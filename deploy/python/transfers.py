@@ -42,14 +42,15 @@ def following(client: SharedClient, path: str, call: Callable[[str], T]) -> T:
 
 class Version:
     """The content that a file has now. It stays readable while the history keeps it, also when
-    the file is changed, moved or removed. Several threads may read at once."""
+    the file is changed, moved or removed. Several threads may read at once. With `at`, it is the
+    content of that moment."""
 
-    def __init__(self, client: SharedClient, path: str):
+    def __init__(self, client: SharedClient, path: str, at: Fields | None = None):
         self._client, self._path = client, path
-        self._at: Fields = {}  # now, until the file has changed
+        self._at: Fields = at or {}  # now, until the file has changed
         page = self._ask(0)
         self._moment = page["freshness"]["applied"]
-        if page["info"]["unfinished"]:  # else its writer would go on under the same number
+        if page["info"]["unfinished"] and not at:  # else its writer would go on under that number
             self._moment = client.ask(FINISH_VERSION, file={"path": path})["receipt"]["index"]
             self._at = {"index": self._moment}
             page = self._ask(0)

@@ -25,6 +25,7 @@
 #include "messages/cluster/archive.h"
 #include "messages/cluster/backup.h"
 #include "messages/cluster/examination.h"
+#include "messages/cluster/following.h"
 #include "messages/cluster/health.h"
 #include "messages/cluster/holdings.h"
 #include "messages/cluster/key_change.h"

@@ -102,7 +102,8 @@ def content_of_each_kind_moves_to_a_code_and_back_under_its_readers(t):
         readers = [begin_slow_get(t, cluster, "/d/large")]
         if os.geteuid() == 0 and os.path.exists("/dev/fuse"):
             readers.append(begin_mounted_read(cluster, "/d/large"))
-        check_equal(move(cluster, "/d", pool)["objects"], 12, f"objects that moved to {pool}")
+        top = "/" if pool == "single" else "/d"  # else /copy would keep its two copies
+        check_equal(move(cluster, top, pool)["objects"], 12, f"objects that moved to {pool}")
         await_freed(cluster, 1.02 * factor * size)
         check_equal(pools_of(cluster, "/copy", "/d/sliced", "/d/f0007"), {pool}, "the pools")
         for finish in readers:

@@ -316,7 +316,7 @@ def a_mount_outlives_its_driver_under_cgroup_v2(t):
 
 
 @test
-def an_encrypted_volume_is_cloned_with_its_holes_and_takes_no_plain_copy(t):
+def an_encrypted_volume_is_cloned_with_its_holes_and_encrypts_a_plain_source(t):
     with Switch():
         driver = Driver(t)
         driver.give_secret()
@@ -332,9 +332,11 @@ def an_encrypted_volume_is_cloned_with_its_holes_and_takes_no_plain_copy(t):
         check(read_bytes(hole) == b"secret".ljust(MIB, b"\0"), "the content")
         check(driver.cluster.ctl("--json", "stat", f"{clone}/hole").report["encrypted"], "plain")
         write_bytes(driver.publish(plain, "c") + "/file", b"plain")
-        order = driver.order("no", volume_content_source={"volume": {"volume_id": plain}}, **safe)
-        driver.controller.refuses("CreateVolume", order, "INVALID_ARGUMENT", "class of the source")
-        check_equal(driver.cluster.names_in("/kubernetes"), ["clone", "first", "plain"], "volumes")
+        copy = driver.create("copy", volume_content_source={"volume": {"volume_id": plain}}, **safe)
+        check(driver.cluster.ctl("--json", "stat", f"{copy}/file").report["encrypted"], "plain")
+        check_equal(driver.cluster.get_bytes(f"{copy}/file"), b"plain", "the content")
+        check_equal(driver.cluster.names_in("/kubernetes"), ["clone", "copy", "first", "plain"],
+                    "volumes")
         check_equal(driver.controller.call("ListSnapshots"), {}, "snapshots")
 
 

@@ -56,7 +56,7 @@ FILES = """
     server_addresses server_doors server_keys stolen_head server_systemd server_life
     servers server_troubles python_package python_fsspec rolling_upgrade
     fair_shares whole_requests https https_acme
-    codes code_doors cold_data jobs restore_moves
+    codes code_doors cold_data pool_safety jobs restore_moves
     tarball tarball_systemd arm64 release_files
     """.split()
 SYSTEM_PYTHON = "/usr/bin/python3"

@@ -3,6 +3,7 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/operations/client_state.h"
+#include "actors/client/operations/following.h"
 #include "actors/client/operations/locate.h"
 
 namespace dfs {
@@ -23,10 +24,16 @@ Task<Result<OpenFileReply>> open_real(Client& client, OpenFile& request) {
 Task<Result<FileSurvey>> Client::survey(std::string path, bool stale) {
   DFS_AWAIT_OK(state_->take_pass());
   DFS_AWAIT_VALUE(const ClusterMap cluster, map());
+  Following following;
+  if (!stale && cluster.pools.size() > 1) {
+    DFS_AWAIT_VALUE(const std::string real, resolve(ResolvePath{path}));
+    DFS_AWAIT_VALUE(following, ask_following(&state_->calls, real, state_->settings.deadline));
+  }
   OpenFile request = open_to_locate(std::move(path), stale);
   DFS_AWAIT_VALUE(OpenFileReply opened, open_real(*this, request));
-  Result<FileSurvey> file =
-      DFS_AWAIT(dfs::survey(&state_->bus, &state_->calls, &cluster, std::move(opened), request));
+  DFS_AWAIT_VALUE(FileSurvey file,
+                  dfs::survey(&state_->bus, &state_->calls, &cluster, std::move(opened), request));
+  want_copies_of(following, file);
   co_return std::move(file);
 }
 

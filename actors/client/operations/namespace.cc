@@ -1,5 +1,6 @@
 // The operations on names that are one request, and what is known of the cluster.
 #include "actors/client/deep_paths.h"
+#include "actors/client/operations/byte_copy.h"
 #include "actors/client/operations/client_state.h"
 #include "actors/client/transfers/sliced_content.h"
 
@@ -77,7 +78,13 @@ Task<Result<RemoveReply>> Client::State::remove(Remove request, LockOptions lock
 Task<Result<CopyFileReply>> Client::State::copy(CopyFile request, LockOptions lock) {
   request.plain_mode = true;
   std::vector<LockWish> wishes = {wish_for(request.to, false, lock, "cp")};
-  return ask_heeding(std::move(request), std::move(wishes), std::move(lock));
+  Result<CopyFileReply> shared = DFS_AWAIT(ask_heeding(request, std::move(wishes), lock));
+  // A put cannot show the fence of the request.
+  if (shared || !needs_byte_copy(shared.error()) || request.fence != 0) co_return shared;
+  const ByteCopy terms{request.at, false, request.expected_version, std::move(lock)};
+  DFS_AWAIT_VALUE(const CopyFilesReply reply, copy_bytes(client, shared.error(), terms));
+  const CopiedFile& file = reply.files.front();
+  co_return CopyFileReply{file.ino, file.version, file.size, file.created, reply.receipt};
 }
 
 Task<Result<RenameReply>> Client::rename(Rename request, LockOptions lock) {

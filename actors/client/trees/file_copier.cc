@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/client/ask.h"
+#include "actors/client/operations/byte_copy.h"
 #include "actors/client/paths.h"
 #include "actors/client/trees/in_place.h"
 
@@ -53,7 +54,7 @@ Task<void> FileCopier::copy_apart(FilePair pair) {
   const std::vector<FilePair> pairs(1, {pair.from, order_.dry_run ? pair.to : beside});
   if (order_.dry_run) co_return DFS_AWAIT(copy(pairs));
   const Instant begun = job_.now();
-  Result<CopyFilesReply> copied = DFS_AWAIT(ask(pairs));
+  Result<CopyFilesReply> copied = DFS_AWAIT(ask_or_copy_bytes(pairs));
   if (copied) {
     const Rename request{beside, pair.to, true};
     const Result<RenameReply> renamed = DFS_AWAIT(job_.client.rename(request, order_.lock));
@@ -69,15 +70,21 @@ Task<Result<void>> FileCopier::copy_to_new_name(FilePair pair) {
   CopyFile request{real_source(pair.from), pair.to, order_.at, 0};
   request.plain_mode = true;
   request.under = {order_.lock.take, order_.lock.owner, {}};
-  DFS_AWAIT_VALUE(const CopyFileReply copied, ask_within(job_.client, request, Duration::zero()));
-  settle(pair, {copied.ino, copied.version, copied.size, copied.created}, copied.receipt);
+  const Result<CopyFileReply> shared =
+      DFS_AWAIT(ask_within(job_.client, request, Duration::zero()));
+  if (shared) {
+    settle(pair, {shared->ino, shared->version, shared->size, shared->created}, shared->receipt);
+    co_return Result<void>();
+  }
+  DFS_AWAIT_VALUE(const CopyFilesReply copied, copy_bytes_after(shared.error(), 0, false));
+  settle(pair, copied.files.front(), copied.receipt);
   co_return Result<void>();
 }
 
 // If the request fails, it tries each half, until it knows what is wrong with which file.
 Task<void> FileCopier::copy_together(std::span<const FilePair> pairs) {
   const Instant begun = job_.now();
-  const Result<CopyFilesReply> copied = DFS_AWAIT(ask(pairs));
+  const Result<CopyFilesReply> copied = DFS_AWAIT(ask_or_copy_bytes(pairs));
   if (copied) {
     for (size_t i = 0; i < pairs.size(); ++i) settle(pairs[i], copied->files[i], copied->receipt);
   } else if (copied.code() == Code::unsupported) {
@@ -87,6 +94,10 @@ Task<void> FileCopier::copy_together(std::span<const FilePair> pairs) {
   } else if (pairs.size() == 1 || copied.error().cause.contains("service")) {
     job_.counts.failed += pairs.size();
     job_.fail_step(pairs.front().from, copied.error(), begun);
+  } else if (needs_byte_copy(copied.error())) {
+    // Its neighbours are mostly in the same pool.
+    const auto step = [&](size_t i) { return copy_together(pairs.subspan(i, 1)); };
+    DFS_AWAIT(job_.each(pairs.size(), std::max<size_t>(job_.jobs / kCopiesUnderWay, 2), step));
   } else {
     DFS_AWAIT(copy_together(pairs.first(pairs.size() / 2)));
     if (!job_.over()) DFS_AWAIT(copy_together(pairs.subspan(pairs.size() / 2)));
@@ -98,6 +109,20 @@ Task<Result<CopyFilesReply>> FileCopier::ask(std::span<const FilePair> pairs) {
   for (const FilePair& pair : pairs) request.copies.push_back({real_source(pair.from), pair.to});
   if (!real_from_.empty()) return copy_files_in_place(job_.client, std::move(request), order_.lock);
   return job_.client.copy_files(std::move(request), order_.lock);
+}
+
+Task<Result<CopyFilesReply>> FileCopier::ask_or_copy_bytes(std::span<const FilePair> pairs) {
+  Result<CopyFilesReply> shared = DFS_AWAIT(ask(pairs));
+  if (shared || pairs.size() > 1) co_return shared;
+  co_return DFS_AWAIT(copy_bytes_after(shared.error(), UINT64_MAX, order_.whole));
+}
+
+Task<Result<CopyFilesReply>> FileCopier::copy_bytes_after(Error refusal, uint64_t expected_version,
+                                                          bool whole) {
+  if (!needs_byte_copy(refusal)) co_return refusal;
+  ByteCopy terms{order_.at, whole, expected_version, order_.lock};
+  terms.progress = [this](const Progress&) { job_.bytes_moved(); };
+  co_return DFS_AWAIT(copy_bytes(job_.client, std::move(refusal), std::move(terms)));
 }
 
 Task<void> FileCopier::copy_alone(const FilePair& pair) {

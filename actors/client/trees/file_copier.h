@@ -37,6 +37,10 @@ class FileCopier {
  private:
   Task<void> copy_together(std::span<const FilePair> pairs);
   Task<Result<CopyFilesReply>> ask(std::span<const FilePair> pairs);
+  // If the heads refuse to share the content of a single file, it copies the bytes.
+  Task<Result<CopyFilesReply>> ask_or_copy_bytes(std::span<const FilePair> pairs);
+  Task<Result<CopyFilesReply>> copy_bytes_after(Error refusal, uint64_t expected_version,
+                                                bool whole);
   Task<void> copy_alone(const FilePair& pair);
   void settle(const FilePair& pair, const CopiedFile& copied, const Receipt& receipt);
 

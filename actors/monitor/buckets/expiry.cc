@@ -227,7 +227,10 @@ class ExpiryPass::Judge {
   // The last transition that is due wins. A version that is in the pool of a later one stays there.
   std::optional<ColdFile> transition_of(const Aged& aged) const {
     if (cold_ == nullptr || !aged.version.file) return std::nullopt;
-    ColdFile file{0, aged.version.file->inode.slices};
+    const auto& [ino, inode] = *aged.version.file;
+    ColdFile file{0, inode.slices};
+    const Ino directory = inode.links == 1 ? inode.parent : 0;
+    file.mover = {ino, inode.version, directory, bucket_.ino, aged.version.latest};
     int64_t last_ms = INT64_MIN;
     for (const LifecycleRule& rule : lifecycle_.rules) {
       if (!fits(rule, aged)) continue;

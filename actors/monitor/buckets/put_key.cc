@@ -8,6 +8,7 @@
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/packs.h"
+#include "actors/monitor/content/sharing_rule.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/quotas.h"
@@ -168,10 +169,26 @@ class KeyPut {
                      error_at(Code::conflict, "the copy needs another encryption", path_));
     }
     DFS_CHECK(check_class_of_source(file));
-    if (source.range.length == file.size && request_.part == 0) return content_in(file);
-    JoinedContent cut(rows_, reasons_, kCopiedSlicesMax, path_);
-    DFS_CHECK(cut.append(file, source.range));
-    return cut.finish();
+    FileContent content = content_in(file);
+    if (source.range.length != file.size || request_.part != 0) {
+      JoinedContent cut(rows_, reasons_, kCopiedSlicesMax, path_);
+      DFS_CHECK(cut.append(file, source.range));
+      DFS_VALUE(content, cut.finish());
+    }
+    DFS_CHECK(check_sharing(file, content.slices));
+    return content;
+  }
+
+  // A part may have become another file before the leader has settled a doubt about it.
+  Result<void> check_sharing(const InodeRow& source, const std::vector<Slice>& slices) {
+    if (rows_.level() < kSafeDefaultsLevel || source.size == 0) return {};
+    std::string pool = pool_;
+    if (pool.empty()) {
+      DFS_VALUE(pool, pool_for(rows_, first_missing(rows_, path_)));
+    }
+    DFS_CHECK(sharing_.check(source, slices, pool, path_));
+    if (sharing_.doubts_format() && request_.part != 0) return SharingRule::refusal(path_);
+    return {};
   }
 
   // A copy shares the objects of its source, and so their pool.
@@ -216,6 +233,7 @@ class KeyPut {
     DFS_VALUE(const ObjectId spilled, spill_content(rows_, reasons_, content_, !pool_.empty()));
     DFS_VALUE(Found file, write_key_file(rows_, reasons_, path, content_, request_.metadata));
     DFS_CHECK(check_encryption());
+    DFS_CHECK(sharing_.note_copy(file.ino));
     DFS_CHECK(place(spilled));
     DFS_CHECK(queue_whole_file(rows_, spilled, path, file.ino));
     for (const CommitFile& stored : request_.stored) {
@@ -290,6 +308,7 @@ class KeyPut {
   const Blob key_check_ = rows_.level() >= kBucketRulesLevel ? request_.key_check : Blob();
   const std::string pool_ = rows_.level() >= kCodesLevel ? request_.pool : "";
   Reasons reasons_{rows_};
+  SharingRule sharing_{rows_};
   std::optional<KeyUpload> upload_;
   FileContent content_;
 };

@@ -3,6 +3,7 @@
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/tallies/tallies.h"
 #include "actors/monitor/tree/anchors.h"
+#include "actors/monitor/tree/followers.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/policy_principals.h"
 #include "actors/monitor/tree/sharing_index.h"
@@ -58,6 +59,7 @@ Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request) {
   if (reaches(kSharingLevel)) DFS_CHECK(begin_sharing_index(rows));
   if (reaches(kServersLevel)) DFS_CHECK(bind_stored_policies(rows));
   if (reaches(kFencingLevel)) DFS_CHECK(anchor_stored_sessions(rows));
+  if (reaches(kSafeDefaultsLevel)) DFS_CHECK(mark_all_followers(rows));
   // A new or small cluster is done with this step.
   if (reaches(kServersLevel)) DFS_CHECK(count_for_tallies(rows, BuildTallies().limit));
   rows.put(keys::heads(), std::move(heads));

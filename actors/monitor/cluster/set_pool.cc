@@ -7,6 +7,7 @@
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/secrets/operations.h"
+#include "actors/monitor/tree/followers.h"
 #include "actors/monitor/tree/operations.h"
 
 namespace dfs {
@@ -214,6 +215,10 @@ Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked) {
   if (!request.create && after->replicas < before->replicas) {
     DFS_VALUE(const ClusterView cluster, ClusterView::load(rows));
     DFS_CHECK(finish_moves_of(rows, cluster.map(), id, after->replicas, cluster.map().epoch + 1));
+  }
+  // Files may have come from a pool that was as safe as this one until now.
+  if (!request.create && after->replicas > before->replicas && rows.level() >= kSafeDefaultsLevel) {
+    DFS_CHECK(mark_all_followers(rows));
   }
   rows.put(keys::pool(request.name), std::move(*after));
   auto grown = grow_map_epoch(rows);

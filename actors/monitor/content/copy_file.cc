@@ -3,6 +3,7 @@
 
 #include "actors/monitor/content/file_target.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/content/sharing_rule.h"
 #include "actors/monitor/content/table_objects.h"
 #include "actors/monitor/rows/past_rows.h"
 #include "actors/monitor/rows/read_ahead.h"
@@ -61,27 +62,30 @@ class Originals {
   std::optional<PastRows> then_;
 };
 
-// Whether what is copied into a directory goes to an encrypted pool: asked once for each directory
-// when copies come in its order.
+// The pool of the directory of a copy: asked once for each directory when copies come in its order.
 class TargetPools {
  public:
   explicit TargetPools(VersionedRows& rows) : rows_(rows) {}
 
-  Result<bool> encrypts(const std::string& path) {
+  Result<std::string> name(const std::string& path) {
     std::string directory = path.substr(0, path.rfind('/') + 1);
     if (directory != directory_) {
-      const auto encrypted = goes_to_encrypted_pool(rows_, path);
-      if (!encrypted) return encrypted;
+      DFS_VALUE(name_, pool_for(rows_, path));
       directory_ = std::move(directory);
-      encrypted_ = *encrypted;
     }
-    return encrypted_;
+    return name_;
+  }
+
+  Result<bool> encrypts(const std::string& path) {
+    DFS_VALUE(const std::string own, name(path));
+    DFS_VALUE(const auto pool, rows_.get<PoolRow>(keys::pool(own.empty() ? kDefaultPool : own)));
+    return pool && pool->key != 0;
   }
 
  private:
   VersionedRows& rows_;
   std::string directory_;
-  bool encrypted_ = false;
+  std::string name_;
 };
 
 // What is not encrypted stays out of encrypted pools; its bytes would have to be.
@@ -126,10 +130,20 @@ Result<void> set_mode_known(VersionedRows& rows, Ino ino, bool known) {
 
 // What the copies of one request share.
 struct CopyContext {
-  CopyContext(VersionedRows& rows, const Moment& at) : originals(rows, at), pools(rows) {}
+  CopyContext(VersionedRows& rows, const Moment& at)
+      : originals(rows, at), pools(rows), sharing(rows) {}
   Originals originals;
   TargetPools pools;
+  SharingRule sharing;
 };
+
+// The refusal names both paths, so the client knows which bytes it must copy.
+Result<void> check_sharing(CopyContext& context, const CopyFile& request, const InodeRow& source) {
+  DFS_VALUE(const std::string pool, context.pools.name(request.to));
+  Result<void> checked = context.sharing.check(source, source.slices, pool, request.to);
+  if (!checked) checked.error().cause["from"] = request.from;
+  return checked;
+}
 
 std::string_view directory_part(std::string_view path) {
   return path.substr(0, path.rfind('/') + 1);
@@ -191,8 +205,11 @@ Result<Copied> copy(VersionedRows& rows, CopyContext& context, const CopyFile& r
   if (!target->is_new()) DFS_CHECK(check_regular(source->type, request.from));
   // A file that is one hole has no bytes. Heads of earlier levels refuse it all the same.
   const bool is_hole = source->sliced && source->slices.empty() && source->content.bytes.empty();
-  if (!is_hole || rows.level() < kServersLevel)
+  if (rows.level() >= kSafeDefaultsLevel) {
+    DFS_CHECK(check_sharing(context, request, *source));
+  } else if (!is_hole || rows.level() < kServersLevel) {
     DFS_CHECK(check_pool(context.pools, request, *source));
+  }
   DFS_CHECK(count_copies(rows, *target, *source));
   Copied copied{{}, source->size, target->is_new()};
   const GivenAttributes given = whole ? all_of(*source) : GivenAttributes();
@@ -200,6 +217,7 @@ Result<Copied> copy(VersionedRows& rows, CopyContext& context, const CopyFile& r
   if (request.plain_mode) mode &= ~bits_of_list(source->acl);
   auto made = set_content(rows, std::move(*target), content_in(*source), mode, given, *fence);
   if (!made) return made.error();
+  DFS_CHECK(context.sharing.note_copy(made->ino));
   copied.made = *made;
   const bool got_mode = copied.created || (whole && (made->left_out & kModeLeftOut) == 0);
   // Where the mode was given, give() has marked it as known.

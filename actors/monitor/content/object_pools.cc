@@ -5,7 +5,6 @@
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/rows/stored_forms.h"
-#include "actors/monitor/rows/vault_rows.h"
 #include "actors/monitor/tree/tree.h"
 #include "messages/reasons.h"
 
@@ -21,21 +20,6 @@ Result<std::string> usual_pool_of(Rows& rows, const std::string& path) {
 }
 
 }  // namespace
-
-Result<std::optional<PoolId>> pool_of_object(Rows& rows, ObjectId id, const ObjectRow& row) {
-  if (row.pack != 0) {
-    DFS_VALUE(const PackRow pack, rows.require<PackRow>(keys::pack(row.pack)));
-    return std::optional(pack.pool);
-  }
-  if (is_small_object(id) && (row.size != 0 || row.placed)) return std::optional(row.pool);
-  if (row.groups.empty()) return std::optional<PoolId>();
-  if (row.absence != Absence::none) {
-    DFS_VALUE(const PoolId pool, meant_pool(rows, row.groups.front()));
-    return std::optional(pool);
-  }
-  DFS_VALUE(const GroupRow group, rows.require<GroupRow>(keys::group(row.groups.front())));
-  return std::optional(group.pool);
-}
 
 Result<PoolRow> pool_like(Rows& rows, const std::string& usual, const std::string& name) {
   const std::string own = usual.empty() ? kDefaultPool : usual;

@@ -7,9 +7,21 @@
 #include <vector>
 
 #include "actors/monitor/rows/move_rows.h"
+#include "actors/monitor/rows/safety_rows.h"
+#include "actors/monitor/tree/pool_safety.h"
 #include "actors/monitor/tree/versioned_rows.h"
 
 namespace dfs {
+
+// The file or the version for which a move is meant.
+struct MovedFile {
+  Ino ino = 0;
+  uint64_t version = 0;  // 0: one in history
+  Ino directory = 0;     // of the name that the move has found; 0: not known
+  Ino root = 0;          // of the order, the rule or the bucket
+  bool is_present = false;
+  bool operator==(const MovedFile&) const = default;
+};
 
 // Content that is to move.
 struct ColdFile {
@@ -17,10 +29,9 @@ struct ColdFile {
   std::vector<Slice> slices = {};
   std::string pool = {};                 // empty: the default one
   std::vector<std::string> colder = {};  // objects in these pools stay there
+  MovedFile mover = {};
+  std::optional<FollowRow> follows = {};  // then only what this row means moves
 };
-
-// Nothing for an index, and for a small object that stays on the heads for good.
-Result<std::optional<PoolId>> pool_of_object(Rows& rows, ObjectId id, const ObjectRow& row);
 
 // The pool with this name, for content at `path`. `not_found`; `invalid` with the reason "pool" if
 // only one of it and the usual pool of that path is encrypted.

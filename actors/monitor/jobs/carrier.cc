@@ -64,7 +64,7 @@ bool Carrier::frees_space(const ObjectMove& move) const {
 BeginMoves Carrier::moves_that_fit(const MoveBatch& batch) {
   BeginMoves begin;
   std::map<PoolId, uint64_t> arriving;
-  for (const auto& [move, bytes, named] : batch.items) {
+  for (const auto& [move, bytes, named, from] : batch.items) {
     if (!is_small_object(move.object)) {
       const PoolRoom room(head_.cluster, head_.members, head_.cluster.pool(move.pool),
                           frees_space(move));

@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "actors/monitor/jobs/file_rewriter.h"
 #include "actors/monitor/jobs/pack_copier.h"
 #include "actors/monitor/jobs/rewriter.h"
 #include "actors/monitor/leader/space.h"
@@ -35,6 +36,10 @@ class Carrier {
   // It leaves out what does not fit. One failure does not stop the other objects. Only one batch
   // may be under way.
   Task<Result<void>> carry(MoveBatch batch, Gate gate);
+  // As rewrite_file().
+  Task<Result<uint64_t>> carry(FileMove move, Gate gate) {
+    return rewrite_file(rewriter_, std::move(move), std::move(gate));
+  }
   // Ends the moves that a failure or a former leader has left open, and frees what they wrote.
   Task<Result<void>> give_up_rest();
 

@@ -54,6 +54,10 @@ void LeaderJobs::stop() {
 
 void LeaderJobs::applied(const Command& command, const std::vector<Event>& events) {
   if (may_remove_tree(command.type, events)) runner_.wake(job::kPrune);
+  if (command.type == ReleaseObjects::kType || mover_.last_mark() == command.index) {
+    runner_.wake(job::kMove, Mover::kFollowing);
+  }
+  if (command.type == BeginNameIndex::kType) runner_.wake(job::kIndex);
   switch (command.type) {
     case Type::SetQuota:
       return runner_.wake(job::kQuotas);

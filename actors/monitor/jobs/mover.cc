@@ -13,6 +13,10 @@ namespace {
 constexpr Duration kMoveRetryMin = std::chrono::seconds(2);
 constexpr Duration kMoveRetryMaxLeast = std::chrono::seconds(10);  // else the period of the rules
 constexpr size_t kMoveTroubleBytesMax = 512;
+constexpr size_t kMarksOfPassMax = 1024;
+constexpr size_t kWalksOfStepMax = 16;
+constexpr const char* kSharedContentStays =
+    "some files stay, because other names or files need their content in a safer pool";
 
 // Where an object is after its batch.
 enum class Arrival { arrived, died, stayed };
@@ -24,6 +28,24 @@ Result<Arrival> arrival_of(Rows& rows, const ClusterView& cluster, const MoveBat
   DFS_VALUE(const auto pool, pool_of_object(rows, object.id, object.row));
   DFS_VALUE(const bool lacks_format, needs_rewrite(rows, cluster, object.row, item.move.pool));
   return pool == item.move.pool && !lacks_format ? Arrival::arrived : Arrival::stayed;
+}
+
+// Another lane may have made an object safer while it waited. Then nobody has looked for its
+// sharers.
+Result<void> drop_overtaken(Rows& rows, MoveBatch& batch) {
+  DFS_VALUE(const SafePools pools, SafePools::load(rows));
+  std::vector<MoveBatch::Item> left;
+  for (const MoveBatch::Item& item : batch.items) {
+    DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(item.move.object)));
+    if (!row) continue;
+    DFS_VALUE(const auto now, pool_of_object(rows, item.move.object, *row));
+    const PoolId pool = now.value_or(item.from);
+    if (pool == item.from || pools.numbered(item.move.pool).is_as_safe_as(pools.numbered(pool))) {
+      left.push_back(item);
+    }
+  }
+  batch.items = std::move(left);
+  return {};
 }
 
 // It changes when a pool gets another format.
@@ -59,8 +81,31 @@ std::optional<MoveOrderRow> Mover::open_order(JobLane lane) const {
   return std::move(*row);
 }
 
+bool Mover::has_ended(JobLane lane) const {
+  return lane != kRules && lane != kFollowing && !open_order(lane);
+}
+
+bool Mover::has_rows(const char* prefix) const {
+  const auto found = Rows(head_.table).first_keys(prefix, 1);
+  return found && !found->empty();
+}
+
+bool Mover::has_needless_holds() const {
+  const auto needs_them = [this](const auto& each) {
+    return each.second.queue.needs_holds() && !has_ended(each.first);
+  };
+  return std::ranges::none_of(passes_, needs_them) && has_rows(keys::kHeldObjects);
+}
+
+LogIndex Mover::last_mark() const {
+  const auto row = Rows(head_.table).get<FollowRow>(keys::kLastFollow);
+  return row && *row ? (*row)->since : 0;
+}
+
 std::vector<JobLane> Mover::lanes() const {
   std::vector<JobLane> lanes;
+  if (has_needless_holds()) lanes.push_back(kReleasing);
+  if (has_rows(keys::kFollows)) lanes.push_back(kFollowing);
   for (const MoveOrderRow& row : open_orders()) lanes.push_back(row.order.number);
   lanes.push_back(kRules);
   if (evacuator_.has_work()) lanes.push_back(kEvacuating);
@@ -70,6 +115,9 @@ std::vector<JobLane> Mover::lanes() const {
 
 JobState Mover::state() const {
   const std::vector<MoveOrderRow> orders = open_orders();
+  if (has_rows(keys::kFollows) && (orders.empty() || last_lane_ == kFollowing)) {
+    return {true, "files that follow their directories into safer pools"};
+  }
   if (orders.empty() && spreader_.is_moving()) return {true, "the content of crowded groups"};
   if (orders.empty() && evacuator_.has_work()) return {true, "restored content, to its own pools"};
   if (orders.empty()) {
@@ -87,18 +135,26 @@ Task<Result<JobStep>> Mover::step(JobLane lane, JobGate& gate) {
   DFS_AWAIT_OK(carrier_.give_up_rest());
   if (lane == kSpreading) co_return DFS_AWAIT(spreader_.step(gate));
   if (lane == kEvacuating) co_return DFS_AWAIT(evacuator_.step(gate));
+  if (lane == kReleasing) {
+    DFS_AWAIT_OK(apply_command(head_, ReleaseObjects()));
+    co_return JobStep{.more = has_rows(keys::kHeldObjects)};
+  }
   last_lane_ = lane;
-  std::erase_if(passes_,
-                [&](auto& each) { return each.first != kRules && !open_order(each.first); });
-  DFS_CO_VALUE(Pass* const pass, lane == kRules ? pass_of_rules() : pass_of_order(lane));
+  std::erase_if(passes_, [&](auto& each) { return has_ended(each.first); });
+  DFS_CO_VALUE(Pass* const pass, pass_of(lane));
   if (pass == nullptr) co_return JobStep();
   MoveBatch batch = pass->queue.take(pass->has_found_all());
   if (!batch.items.empty()) co_return DFS_AWAIT(carry(pass, std::move(batch), &gate));
+  if (std::optional<FileMove> file = pass->queue.take_file()) {
+    co_return DFS_AWAIT(carry_file(pass, std::move(*file), &gate));
+  }
+  if (pass->queue.must_search(pass->has_found_all())) co_return DFS_AWAIT(search_sharers(pass));
   if (!pass->has_found_all()) {
     const Result<void> found = find_more(*pass);
     if (!found) pass->trouble = found.error().text;
     co_return JobStep{.more = true, .outcome = found};
   }
+  if (lane == kFollowing) co_return DFS_AWAIT(end_marks(pass));
   // An order stays open until a pass leaves nothing out.
   MoveOrder progress;
   if (pass->trouble.empty()) progress.state = MoveState::done;
@@ -108,6 +164,67 @@ Task<Result<JobStep>> Mover::step(JobLane lane, JobGate& gate) {
   const Result<void> noted = DFS_AWAIT(note(pass, std::move(progress)));
   passes_.erase(lane);
   co_return JobStep{.outcome = noted};
+}
+
+Result<Mover::Pass*> Mover::pass_of(JobLane lane) {
+  if (lane == kFollowing) return pass_of_marks();
+  if (lane == kRules) return pass_of_rules();
+  return pass_of_order(lane);
+}
+
+// The next marks. Those that stay after a failure do not keep the later ones waiting.
+Result<Mover::Pass*> Mover::pass_of_marks() {
+  if (const auto found = passes_.find(kFollowing); found != passes_.end()) return &found->second;
+  if (next_mark_ == 0) marks_seen_ = last_mark();
+  std::vector<std::pair<Ino, FollowRow>> marks;
+  Result<void> decoded;
+  const auto add = [&](std::string_view key, std::string_view value) {
+    const Result<FollowRow> row = decode<FollowRow>(value);
+    if (row) marks.emplace_back(read_u64(key, key.size() - sizeof(Ino)), *row);
+    if (!row) decoded = row.error();
+    return marks.size() < kMarksOfPassMax;
+  };
+  DFS_CHECK(Rows(head_.table).scan(keys::follow(next_mark_), after_prefix(keys::kFollows), add));
+  DFS_CHECK(decoded);
+  next_mark_ = marks.size() == kMarksOfPassMax ? marks.back().first + 1 : 0;
+  Pass& pass = passes_.try_emplace(kFollowing, kFollowing).first->second;
+  for (const auto& [ino, row] : marks) {
+    pass.walks.emplace_back(ino, row);
+    pass.marks.push_back({ino, row.since});
+  }
+  return &pass;
+}
+
+// The marks stay until a pass leaves nothing out.
+Task<JobStep> Mover::end_marks(Pass* pass) {
+  JobStep done;
+  if (pass->queue.has_kept_shared()) {
+    done.outcome = Error{Code::conflict, kSharedContentStays};
+  } else if (pass->queue.has_met_hold()) {
+    done.outcome = Error{Code::busy, "some files wait until another move has ended"};
+  } else if (pass->trouble.empty()) {
+    EndFollowing command{std::move(pass->marks)};
+    done.outcome = DFS_AWAIT(apply_command(head_, std::move(command)));
+  }
+  passes_.erase(kFollowing);
+  done.more = next_mark_ != 0 || last_mark() != marks_seen_;
+  co_return done;
+}
+
+// A pass that has failed here begins anew, because it may lack holds.
+Task<Result<JobStep>> Mover::search_sharers(Pass* pass) {
+  pass->has_worked = true;
+  HoldObjects hold{pass->queue.take_objects_to_hold()};
+  Result<void> done;
+  if (hold.objects.empty()) {
+    Rows rows(head_.table);
+    done = pass->queue.search(rows);
+  } else if (head_.replica.level() >= kSafeDefaultsLevel) {
+    done = DFS_AWAIT(apply_command(head_, std::move(hold)));
+  }
+  if (done) co_return JobStep{true};
+  passes_.erase(JobLane{pass->lane});
+  co_return done.error();
 }
 
 // Null if the order has ended.
@@ -155,14 +272,18 @@ Result<Mover::Pass*> Mover::pass_of_rules() {
 Result<void> Mover::find_more(Pass& pass) {
   Rows rows(head_.table);
   if (!pass.queue.has_files() && !pass.walks.empty()) {
-    MoveWalk& walk = pass.walks.back();
-    Result<std::vector<ColdFile>> page = walk.next_page(rows);
-    if (walk.has_ended()) {
-      pass.seen.walks[walk.root()] = walk.walked();
-      pass.walks.pop_back();
+    for (size_t ended = 0; ended < kWalksOfStepMax && !pass.walks.empty(); ++ended) {
+      MoveWalk& walk = pass.walks.back();
+      Result<std::vector<ColdFile>> page = walk.next_page(rows);
+      const bool goes_on = !walk.has_ended();
+      if (!goes_on) {
+        pass.seen.walks[walk.root()] = walk.walked();
+        pass.walks.pop_back();
+      }
+      if (!page) return page.error();
+      pass.queue.add(std::move(*page));
+      if (goes_on) break;
     }
-    if (!page) return page.error();
-    pass.queue.add(std::move(*page));
   } else if (!pass.queue.has_files()) {
     const auto page = pass.transitions->next_page(rows, lifecycle_clock(head_));
     pass.queue.add(pass.transitions->take_cold_files());
@@ -179,8 +300,13 @@ Result<void> Mover::find_more(Pass& pass) {
 Task<JobStep> Mover::carry(Pass* pass, MoveBatch batch, JobGate* gate) {
   pass->has_worked = true;
   const Carrier::Gate before_bytes = std::bind_front(&Mover::pass_gate, this, pass->lane, gate);
-  const Result<void> carried = DFS_AWAIT(carrier_.carry(batch, before_bytes));
-  if (pass->lane != kRules && !open_order(pass->lane)) co_return JobStep();
+  MoveBatch safe = batch;
+  Rows before(head_.table);
+  Result<void> carried = drop_overtaken(before, safe);
+  if (carried && !safe.items.empty()) {
+    carried = DFS_AWAIT(carrier_.carry(std::move(safe), before_bytes));
+  }
+  if (has_ended(pass->lane)) co_return JobStep();
   Rows rows(head_.table);
   JobStep done{true};
   for (const MoveBatch::Item& item : batch.items) {
@@ -195,6 +321,25 @@ Task<JobStep> Mover::carry(Pass* pass, MoveBatch batch, JobGate* gate) {
       done.deleted_bytes += item.bytes;
     }
   }
+  co_return DFS_AWAIT(count_step(pass, std::move(done)));
+}
+
+Task<JobStep> Mover::carry_file(Pass* pass, FileMove move, JobGate* gate) {
+  pass->has_worked = true;
+  const Carrier::Gate before_bytes = std::bind_front(&Mover::pass_gate, this, pass->lane, gate);
+  Result<uint64_t> bytes =
+      Error{Code::unavailable, "shared content moves after the upgrade of all heads"};
+  if (head_.replica.level() >= kSafeDefaultsLevel) {
+    bytes = DFS_AWAIT(carrier_.carry(std::move(move), before_bytes));
+  }
+  if (has_ended(pass->lane)) co_return JobStep();
+  JobStep done{true};
+  if (!bytes) done.outcome = bytes.error();
+  if (bytes && *bytes > 0) done = {true, 1, *bytes};
+  co_return DFS_AWAIT(count_step(pass, std::move(done)));
+}
+
+Task<JobStep> Mover::count_step(Pass* pass, JobStep done) {
   const bool is_news = done.deleted > 0 || pass->trouble.empty();
   if (!done.outcome) pass->trouble = done.outcome.error().text;
   if (!is_news) co_return done;
@@ -207,20 +352,22 @@ Task<JobStep> Mover::carry(Pass* pass, MoveBatch batch, JobGate* gate) {
 }
 
 Task<Result<void>> Mover::pass_gate(JobLane lane, JobGate* gate, uint64_t bytes) {
-  const std::function<bool()> is_aborted = [this, lane] {
-    return lane != kRules && !open_order(lane);
-  };
+  const std::function<bool()> is_aborted = [this, lane] { return has_ended(lane); };
   const bool goes_on = DFS_AWAIT(gate->pass(bytes, is_aborted));
   if (goes_on) co_return Result<void>();
   co_return Error{Code::conflict, "the move was aborted"};
 }
 
 Task<Result<void>> Mover::note(const Pass* pass, MoveOrder progress) {
-  if (pass->lane == kRules) co_return Result<void>();
+  if (pass->lane == kRules || pass->lane == kFollowing) co_return Result<void>();
   NoteMove command{std::move(progress)};
   command.progress.number = pass->lane;
   command.progress.refused = pass->queue.has_refused();
   command.progress.trouble = pass->trouble.substr(0, kMoveTroubleBytesMax);
+  if (command.progress.state == MoveState::done && pass->queue.has_kept_shared()) {
+    command.progress.refused = true;
+    command.progress.trouble = kSharedContentStays;
+  }
   co_return DFS_AWAIT(apply_command(head_, std::move(command)));
 }
 

@@ -7,6 +7,7 @@
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/content/replacement.h"
+#include "actors/monitor/content/sharing_rule.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
@@ -101,6 +102,9 @@ class ContentEdit {
   // The heads cannot tell whether a rewrite brings the same bytes, so it counts as a write here.
   Result<void> drop_privileges() {
     const Requester& who = rows_.requester();
+    // An administrator could give them back anyway. The leader rewrites files as one.
+    const bool is_trusted = who.admin && !request_.as.named && rows_.level() >= kSafeDefaultsLevel;
+    if (is_trusted && request_.edit == Edit::rewrite) return {};
     if (!owns(who, inode_)) drop_set_id(inode_, who);
     // The kernel of a mount for all users may not know yet that the file has these bits.
     const bool is_stranger = request_.as.named && who.uid != kAdminUid && who.uid != inode_.uid;
@@ -242,6 +246,7 @@ class ContentEdit {
     if (range.length == 0) return resize(old_.size);
     const bool all = range.offset == 0 && range.length == source.size && source.size >= old_.size;
     one_object_ = all && !source.sliced && !source.slices.empty();
+    if (all || !source.content.bytes.empty()) DFS_CHECK(check_sharing(source, source.slices));
     if (!source.content.bytes.empty()) {
       DFS_VALUE(const ObjectId id, make_small({source.content, source.encrypted},
                                               all ? FileHint::kWhole : FileHint::kScattered));
@@ -268,9 +273,18 @@ class ContentEdit {
       return slices.size() < kWritesMax;
     }));
     if (slices.size() == kWritesMax) range.length = slices.back().end() - range.offset;
+    DFS_CHECK(check_sharing(source, slices));
     DFS_CHECK(tree_->erase(range.offset, range.end()));
     for (const Slice& slice : slices) DFS_CHECK(tree_->write(slice));
     return {};
+  }
+
+  Result<void> check_sharing(const InodeRow& source, const std::vector<Slice>& slices) {
+    if (rows_.level() < kSafeDefaultsLevel) return {};
+    DFS_VALUE(const std::string name, pool());
+    SharingRule rule(rows_);
+    DFS_CHECK(rule.check(source, slices, name, file_.path));
+    return rule.note_copy(file_.ino);
   }
 
   Result<bool> may_amend() {

@@ -6,6 +6,7 @@
 #include "actors/monitor/buckets/quiet_buckets.h"
 #include "actors/monitor/history/former_content.h"
 #include "actors/monitor/tree/bucket_rows.h"
+#include "actors/monitor/tree/names.h"
 
 namespace dfs {
 
@@ -41,6 +42,7 @@ Result<void> extend_way(Rows& rows, std::vector<Ino>& way, std::string_view key)
 
 MoveWalk::MoveWalk(const MoveOrderRow& order)
     : root_(order.ino),
+      path_(order.order.path),
       pool_(order.order.pool),
       before_ms_(order.before_ms),
       follows_directories_(pool_.empty()) {}
@@ -52,6 +54,9 @@ MoveWalk::MoveWalk(const MoveRuleRow& rule, int64_t now_ms, std::optional<RuleWa
       last_(last),
       walked_{now_ms - kRuleMarginMs, before_ms_},
       is_rule_(true) {}
+
+MoveWalk::MoveWalk(Ino root, const FollowRow& follows)
+    : root_(root), before_ms_(INT64_MAX), follows_(follows), follows_directories_(true) {}
 
 Result<std::vector<ColdFile>> MoveWalk::next_page(Rows& rows) {
   rows_read_ = 0;
@@ -74,11 +79,21 @@ Result<void> MoveWalk::begin(Rows& rows) {
   }
   DFS_VALUE(way_, way_down_to(rows, root_));
   for (size_t i = 0; follows_directories_ && i < way_.size(); ++i) {
-    DFS_VALUE(auto pool, pool_below(rows, way_[i], pool_));
-    pool_ = pool.value_or("");
+    DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(way_[i])));
+    if (inode && !inode->pool.empty()) pool_ = inode->pool;
   }
-  stack_.push_back({Kind::buckets, std::string(1, keys::kBucket)});
-  return visit(rows, root_, root->type, {Kind::entries, {}, pool_});
+  if (!follows_ || root->type == FileType::directory) {
+    stack_.push_back({Kind::buckets, std::string(1, keys::kBucket)});
+  }
+  DFS_VALUE(const Ino directory, directory_of_root(rows, *root));
+  return visit(rows, root_, root->type, {Kind::entries, {}, pool_, false, directory});
+}
+
+// An order for a file with several names means the name that it has given.
+Result<Ino> MoveWalk::directory_of_root(Rows& rows, const InodeRow& root) const {
+  if (!has_several_names(root) || path_.empty()) return root.parent;
+  const Result<Place> place = find_place(rows, path_, superuser());
+  return place && place->entry && place->entry->ino == root_ ? place->parent : Ino{0};
 }
 
 // The rest of the range lies on the stack below what its rows add.
@@ -111,7 +126,7 @@ Result<void> MoveWalk::visit_row(Rows& rows, const Range& range, std::string_vie
     return visit_removed(rows, entry, range);
   }
   DFS_VALUE(InodeRow version, version_in(former));
-  add(0, std::move(version), range.pool);
+  add({read_u64(key, 2), 0, range.directory}, std::move(version), range.pool);
   return {};
 }
 
@@ -121,8 +136,12 @@ Result<void> MoveWalk::visit(Rows& rows, Ino ino, FileType type, const Range& in
   DFS_VALUE(auto file, rows.get<InodeRow>(keys::inode(ino)));
   // A change through another name may count in another tree. So the next walk skips nothing.
   if (file && file->links > 1) walked_.since_ms = walked_.before_ms = 0;
-  if (file) add(ino, std::move(*file), in.pool);
-  stack_.push_back({Kind::former_inodes, keys::history_of(keys::inode(ino)), in.pool});
+  if (file) {
+    const MovedFile mover{ino, file->version, in.directory, 0, true};
+    add(mover, std::move(*file), in.pool);
+  }
+  stack_.push_back(
+      {Kind::former_inodes, keys::history_of(keys::inode(ino)), in.pool, false, in.directory});
   return {};
 }
 
@@ -133,8 +152,9 @@ Result<void> MoveWalk::visit_directory(Rows& rows, Ino ino, const Range& in) {
   DFS_VALUE(const auto tally, tally_of(rows, ino));
   if (tally && !in.is_new && is_settled(tally->changed_ms)) return {};
   const bool is_new = in.is_new || !tally || (ino != root_ && !is_settled(tally->moved_ms));
-  stack_.push_back({Kind::former_entries, keys::kHistory + keys::entries(ino), *below, is_new});
-  stack_.push_back({Kind::entries, keys::entries(ino), *below, is_new});
+  stack_.push_back(
+      {Kind::former_entries, keys::kHistory + keys::entries(ino), *below, is_new, ino});
+  stack_.push_back({Kind::entries, keys::entries(ino), *below, is_new, ino});
   return {};
 }
 
@@ -165,7 +185,8 @@ Result<void> MoveWalk::visit_bucket(Rows& rows, std::string_view value) {
   DFS_VALUE(const auto tally, tally_of(rows, bucket.ino));
   if (tally && is_settled(tally->changed_ms)) return {};
   DFS_VALUE(const std::vector<Ino> way, way_down_to(rows, bucket.ino));
-  if (std::ranges::contains(way, root_) || std::ranges::contains(way_, bucket.ino)) {
+  // The versions of keys stay where they are when a directory inside of their bucket is renamed.
+  if (std::ranges::contains(way, root_) || (!follows_ && std::ranges::contains(way_, bucket.ino))) {
     stack_.push_back({Kind::key_versions, keys::with_u64(keys::kKeyVersion, bucket.ino)});
   }
   return {};
@@ -183,7 +204,8 @@ Result<void> MoveWalk::visit_version(Rows& rows, std::string_view key, std::stri
   for (; pool && step != way.end(); ++step) {
     DFS_VALUE(pool, pool_below(rows, *step, *pool));
   }
-  if (pool) add(0, std::move(version.file), *pool);
+  const MovedFile mover{version.ino, version.file.version};
+  if (pool) add(mover, std::move(version.file), *pool);
   return {};
 }
 
@@ -195,20 +217,26 @@ Result<std::optional<std::string>> MoveWalk::pool_below(Rows& rows, Ino director
   }
   if (follows_directories_) {
     DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(directory)));
-    if (inode && !inode->pool.empty()) above = inode->pool;
+    if (!inode || inode->pool.empty()) return std::optional(std::move(above));
+    // The rename of a directory above has not changed the pool of this one.
+    if (follows_ && follows_->arrived && directory != root_) return std::optional<std::string>();
+    above = inode->pool;
   }
   return std::optional(std::move(above));
 }
 
 // `cp -a` gives a new file an old time. Its age begins with its arrival.
-void MoveWalk::add(Ino ino, InodeRow file, const std::string& pool) {
-  if (file.slices.empty() || file.content_forgotten) return;
+void MoveWalk::add(MovedFile mover, InodeRow file, const std::string& pool) {
+  const bool may_get_key = follows_ && mover.is_present && !file.content.bytes.empty();
+  if ((file.slices.empty() && !may_get_key) || file.content_forgotten) return;
   const int64_t from_ms = std::max(file.modified_ms, file.created_ms);
   if (from_ms > before_ms_) {
     walked_.oldest_ms = std::min(walked_.oldest_ms, from_ms);
     return;
   }
-  page_.push_back({ino, std::move(file.slices), pool});
+  mover.root = root_;
+  page_.push_back(
+      {mover.is_present ? mover.ino : 0, std::move(file.slices), pool, {}, mover, follows_});
 }
 
 }  // namespace dfs

@@ -26,6 +26,8 @@ class MoveWalk {
   explicit MoveWalk(const MoveOrderRow& order);
   // With `last`, it skips the trees in which that walk has left nothing to do.
   MoveWalk(const MoveRuleRow& rule, int64_t now_ms, std::optional<RuleWalked> last = {});
+  // It leaves the choice of the objects to MoveQueue.
+  MoveWalk(Ino root, const FollowRow& follows);
 
   Ino root() const { return root_; }
   const RuleWalked& walked() const { return walked_; }  // when it has ended
@@ -42,10 +44,12 @@ class MoveWalk {
     std::string prefix;
     std::string pool = {};  // for the files in it
     bool is_new = false;    // they have come into the tree since the last walk
+    Ino directory = 0;      // that has the files in it; 0: not known
     std::string next = prefix;
   };
 
   Result<void> begin(Rows& rows);
+  Result<Ino> directory_of_root(Rows& rows, const InodeRow& root) const;
   Result<void> read(Rows& rows, Range range);
   Result<void> visit_row(Rows& rows, const Range& range, std::string_view key,
                          std::string_view value);
@@ -60,12 +64,14 @@ class MoveWalk {
   Result<void> visit_version(Rows& rows, std::string_view key, std::string_view value);
   // The pool for what is below a directory; nothing if this walk leaves it out.
   Result<std::optional<std::string>> pool_below(Rows& rows, Ino directory, std::string above) const;
-  void add(Ino ino, InodeRow file, const std::string& pool);
+  void add(MovedFile mover, InodeRow file, const std::string& pool);
 
   Ino root_;
+  std::string path_;  // of an order
   std::string pool_;
   int64_t before_ms_;
   std::optional<RuleWalked> last_;
+  std::optional<FollowRow> follows_;
   RuleWalked walked_;
   bool is_rule_ = false;
   bool follows_directories_ = false;

@@ -4,7 +4,9 @@
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/rows/move_rows.h"
+#include "actors/monitor/rows/safety_rows.h"
 #include "actors/monitor/tree/versioned_rows.h"
+#include "messages/cluster/following.h"
 #include "messages/cluster/maintenance.h"
 #include "messages/reclaim.h"
 
@@ -21,8 +23,14 @@ Result<Done> finish_move(VersionedRows& rows, const FinishMove& command);
 Result<Done> finish_rewrite(VersionedRows& rows, const FinishRewrite& command);
 Result<Done> note_incompressible(VersionedRows& rows, const NoteIncompressible& command);
 Result<PoolRetired> retire_pool(VersionedRows& rows, const RetirePool& request);
+Result<Done> end_following(VersionedRows& rows, const EndFollowing& command);
+Result<Done> hold_objects(VersionedRows& rows, const HoldObjects& command);
+Result<Done> release_objects(VersionedRows& rows, const ReleaseObjects& command);
+Result<Done> start_name_index(VersionedRows& rows, const BeginNameIndex& command);
+Result<Done> finish_file_rewrite(VersionedRows& rows, const FinishFileRewrite& command);
 
 // Questions.
+Result<Following> get_following(Rows& rows, const GetFollowing& request, const Requester& who);
 Result<MoveList> list_moves(Rows& rows, const ListMoves& request, const Requester& who);
 
 // Of a block outside of its object's pool, if a move has brought or left it there.

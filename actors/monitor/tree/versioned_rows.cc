@@ -5,6 +5,7 @@
 #include "actors/monitor/rows/audiences.h"
 #include "actors/monitor/tallies/tallies.h"
 #include "actors/monitor/tallies/vault_ledger.h"
+#include "actors/monitor/tree/followers.h"
 #include "actors/monitor/tree/names.h"
 #include "actors/monitor/tree/quotas.h"
 #include "actors/monitor/tree/sharing_index.h"
@@ -91,6 +92,7 @@ Result<void> VersionedRows::settle() {
   drop_retentions(changes);
   if (level_ >= kSharingLevel) DFS_CHECK(index_shares(changes));
   DFS_CHECK(charge_quotas(changes));
+  if (level_ >= kSafeDefaultsLevel) DFS_CHECK(mark_new_followers(*this, changes, placed_entries()));
   DFS_CHECK(keep_tallies(changes));
   DFS_CHECK(follow_for_vault(*this, level_));
   involve(requester_.uid);

@@ -4,10 +4,12 @@
 #include <memory>
 #include <optional>
 
+#include "actors/client/ask.h"
 #include "cli/commands.h"
 #include "cli/commands/walking.h"
 #include "cli/views/check_view.h"
 #include "cli/views/digest.h"
+#include "messages/cluster/following.h"
 #include "messages/path_text.h"
 
 namespace dfs::cli {
@@ -158,16 +160,33 @@ void print_info(Context& context, const std::string& path, const StatReply& file
 struct Durability {
   FileSurvey file;
   HeadList heads;
+  Following following;
 };
 
+std::string following_text(const Following& following) {
+  std::string text = "the file still moves to the pool " + printable(following.pool);
+  if (following.lacks_encryption) text += "; until then, it is not encrypted";
+  if (following.lacks_vault) text += "; until then, the vault leaves it out";
+  return text;
+}
+
+// Only the head that leads tells it. Earlier releases let no file follow.
+Result<Following> following_of(Context& context, const std::string& path) {
+  if (context.stale) return Following();
+  Result<Following> following = context.session().run<Following>(
+      [&](Client& client) { return ask_monitor(client, GetFollowing{path}); });
+  return following.code() == Code::unsupported ? Following() : following;
+}
+
 Result<Durability> durability_of(Context& context, const std::string& path) {
+  DFS_VALUE(Following following, following_of(context, path));
   auto file = context.session().run<FileSurvey>(
       [&](Client& client) { return client.survey(path, context.stale); });
   if (!file) return std::move(file).error();
   auto heads =
       context.session().run<HeadList>([&](Client& client) { return client.heads(context.stale); });
   if (!heads) return std::move(heads).error();
-  return Durability{std::move(*file), std::move(*heads)};
+  return Durability{std::move(*file), std::move(*heads), std::move(following)};
 }
 
 std::string json_of(const std::vector<std::string>& texts) {
@@ -222,6 +241,12 @@ void stat_one(Context& context, const StatOptions& options, const std::string& t
       line.raw("blocks", places_json(places));
     }
     if (durability) line.raw("durability", durability_json(durability->file, durability->heads));
+    if (durability && !durability->following.pool.empty()) {
+      const Following& following = durability->following;
+      JsonLine lacks;
+      lacks.add("pool", following.pool).add("lacks_vault", following.lacks_vault);
+      line.raw("following", lacks.add("lacks_encryption", following.lacks_encryption).str());
+    }
     return context.print(line.str());
   }
   print_info(context, *path, *reply, options.numeric);
@@ -230,6 +255,8 @@ void stat_one(Context& context, const StatOptions& options, const std::string& t
     for (const auto& line : durability_lines(durability->file, durability->heads)) {
       context.print(line);
     }
+    const Following& following = durability->following;
+    if (!following.pool.empty()) context.print("moves     " + following_text(following));
   }
   if (!locate || places.blocks.empty()) return;
   context.print("copies    at least " + std::to_string(places.copies_min) + " of every block\n");

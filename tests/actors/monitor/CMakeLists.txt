@@ -67,6 +67,7 @@ dfs_test_suite(monitor
   leader/space_test.cc
   leader/uploads_test.cc
   moves/moves_test.cc
+  moves/safety_test.cc
   recovery/beginning_test.cc
   recovery/rebuild_test.cc
   recovery/rescue_test.cc

@@ -74,7 +74,8 @@ const std::set<Type> kServedForSnapshots = {Type::SetSnapshotSchedule,
                                             Type::ListPast,
                                             Type::ReadPastXattrs,
                                             Type::ReadPastSlices};
-const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
+const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves,
+                                        GetFollowing::kType};
 const std::set<Type> kServedForMaintenance = {ListTroubledFiles::kType, AcceptLoss::kType,
                                               Type::MaintainNode,       Type::RetirePool,
                                               FenceMounts::kType,       BecomeSoleWriter::kType};

@@ -22,8 +22,7 @@ class MountDoor : public Door {
       : top_(settings.path), kernel_(client.bus()), system_(client, kernel_, settings) {}
 
   bool can(Ability ability) const override {
-    return ability != Ability::replace && ability != Ability::copy &&
-           ability != Ability::remove_tree;
+    return ability != Ability::replace && ability != Ability::remove_tree;
   }
   // A program cannot tell which of its steps a mount has committed.
   bool is_refusal(const Error&) const override { return false; }
@@ -49,6 +48,9 @@ class MountDoor : public Door {
   }
   Done remove(std::string path) override {
     return call([=, this] { return remove_once(path); });
+  }
+  Done copy(std::string from, std::string to) override {
+    return call([=, this] { return copy_once(from, to); });
   }
   Done link(std::string from, std::string to) override {
     return call([=, this] { return link_once(from, to); });
@@ -105,6 +107,23 @@ class MountDoor : public Door {
   Done remove_once(std::string path) {
     DFS_AWAIT_VALUE(const At at, place_of(path));
     co_return DFS_AWAIT(system_.remove({}, at, false));
+  }
+
+  // As copy_file_range(2): the kernel copies the bytes if the mount cannot share them.
+  Done copy_once(std::string from, std::string to) {
+    DFS_AWAIT_VALUE(const mount::InodeView file, find(from));
+    DFS_AWAIT_VALUE(const auto source, system_.open({}, file.node, {true, false}));
+    kernel_.forget(file.info.ino);
+    DFS_AWAIT_VALUE(const std::string bytes, kernel_.read(*source, {0, 4 << 20}));
+    DFS_AWAIT_VALUE(const At at, place_of(to));
+    DFS_AWAIT_VALUE(const mount::CreatedFile made,
+                    system_.create({}, {at}, kWriting, mount::IfTaken::fail));
+    const Result<uint64_t> shared = DFS_AWAIT(made.handle->copy(*source, 0, {0, bytes.size()}));
+    if (!shared && mount::errno_of(shared.error()) != EOPNOTSUPP) co_return shared.error();
+    const uint64_t done = shared ? *shared : 0;
+    if (done < bytes.size()) DFS_AWAIT_OK(kernel_.write(*made.handle, done, bytes.substr(done)));
+    DFS_AWAIT_OK(made.handle->sync());
+    co_return DFS_AWAIT(made.handle->close(0));
   }
 
   Done link_once(std::string from, std::string to) {

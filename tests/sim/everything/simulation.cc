@@ -12,6 +12,7 @@
 #include "tests/sim/everything/folder_drill.h"
 #include "tests/sim/everything/health_drill.h"
 #include "tests/sim/everything/persons_drill.h"
+#include "tests/sim/everything/place_watch.h"
 #include "tests/sim/everything/rebuild_drill.h"
 #include "tests/sim/everything/safety_watch.h"
 #include "tests/sim/everything/set_up.h"
@@ -41,6 +42,7 @@ struct Era {
       : cluster_id(cluster_id_of(head)),
         copies(stage.world, stage.cluster, stage.findings),
         safety(stage, copies, head),
+        places(stage, copies, head),
         nemesis(stage.world, stage.cluster, copies, stage.options, stage.world.random().fork(),
                 [](Process&) {}) {
     copies.begin_from(head);
@@ -48,6 +50,7 @@ struct Era {
   const std::string cluster_id;
   CopiesChecker copies;
   SafetyWatch safety;
+  PlaceWatch places;
   Nemesis nemesis;
 };
 
@@ -324,8 +327,8 @@ class Run {
     }
     if (drill_ && !stage_.must("bringing the folders back", folders_.judge())) return false;
     if (!stage_.must("trying the factor and the link", judge_persons(stage_))) return false;
-    return await_end_of_jobs(stage_) && check_promises() && check_counts() && try_health() &&
-           harm_bucket() && lose_blocks() &&
+    return await_end_of_jobs(stage_) && era_->places.check_all_files() && check_promises() &&
+           check_counts() && try_health() && harm_bucket() && lose_blocks() &&
            stage_.must("freeing all space", empty_cluster(stage_)) && is_healthy() &&
            (drill_ || has_no_finding(stage_)) && harm_time() && rebuild() && restore_rotten_files();
   }

@@ -44,6 +44,7 @@ TEST_SUITE("sim") {
     std::set<std::string> unseen = {
         "checked: a directory",
         "checked: a file",
+        "checked: a file against its pool",
         "checked: a file in history",
         "checked: a file of a snapshot",
         "checked: a version",
@@ -78,6 +79,9 @@ TEST_SUITE("sim") {
         "jobs: an order is done",
         "operator: change the sealing key",
         "operator: forget history",
+        "places: a copy shares its content",
+        "places: a file gets a key",
+        "places: content follows its file",
         "refused: no_space",
         "refused: over_quota",
         "renamed: a bucket",

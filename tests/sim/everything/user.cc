@@ -28,7 +28,7 @@ const User::Action User::kActions[] = {
     {"store many small files", 5, Door::Ability::store, &User::store_many},
     {"replace a file", 8, Door::Ability::replace, &User::replace},
     {"write inside a file", 7, Door::Ability::write, &User::write},
-    {"copy a file", 3, Door::Ability::copy, &User::copy},
+    {"copy a file", 6, Door::Ability::copy, &User::copy},
     {"make a hard link", 5, Door::Ability::link, &User::link},
     {"rename a file", 9, Door::Ability::rename, &User::rename_file},
     {"rename a directory", 4, Door::Ability::rename, &User::rename_directory},

@@ -60,9 +60,12 @@ struct MovingMachine : BucketMachine {
     Rows rows(*table);
     queue.add(std::move(files));
     while (queue.has_files()) REQUIRE(queue.examine(rows, machine.cluster()).ok());
+    while (queue.must_search(true)) {
+      if (queue.take_objects_to_hold().empty()) REQUIRE(queue.search(rows).ok());
+    }
     for (MoveBatch batch; !(batch = queue.take(true)).items.empty();) {
       CHECK(batch.items.size() <= MoveQueue::kBatchObjectsMax);
-      for (const auto& [each, bytes, named] : batch.items) {
+      for (const auto& [each, bytes, named, from] : batch.items) {
         wanted[each.object] = machine.cluster().pool(each.pool).name;
       }
     }
