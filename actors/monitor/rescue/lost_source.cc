@@ -110,8 +110,8 @@ Task<Result<void>> LostSource::tell_node(NodeView node, LeaveTimeline request) {
   const std::vector<ObjectId> pass(1, 0);
   DFS_AWAIT_VALUE(const std::vector<Blob> grants, grants_for(pass));
   const CallOptions options{.ticket = grants.front().bytes};
-  const Result<Answer<LeaveTimeline>> answer = DFS_AWAIT(
-      world_.head.calls.call(node.endpoint, storage_address(node.node), request, options));
+  const Result<Answer<LeaveTimeline>> answer = DFS_AWAIT(world_.head.calls.call(
+      node.endpoint, "storage/" + std::to_string(node.node), request, options));
   notice(answer.code());
   co_return answer ? Result<void>() : answer.error();
 }
