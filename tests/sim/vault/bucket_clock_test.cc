@@ -59,6 +59,16 @@ TEST_SUITE("sim") {
     check_no_deletion();
   }
 
+  TEST_CASE_FIXTURE(SkewedVault, "prune: clocks that are ahead make no restore old") {
+    begin({.keep_ms = 600'000});
+    add_points();
+    site.stage.world.run_for(11min);
+    site.restore(site.drill.cluster());
+    point();
+    shift_clocks(kSkewMs);
+    check_no_deletion();
+  }
+
   TEST_CASE_FIXTURE(SkewedVault, "prune: old points go, whatever the bucket tells of its time") {
     SUBCASE("all") {}
     SUBCASE("the time of its answer") {
