@@ -89,6 +89,16 @@ TEST_SUITE("gateway") {
     CHECK(parts.size() == body.size());
   }
 
+  TEST_CASE("without a checksum, the entity tag tells two timelines apart") {
+    const InodeInfo former{.ino = 5, .version = 2, .crc32c_known = false};
+    InodeInfo one = former;
+    InodeInfo other = former;
+    one.stamp = 1;
+    other.stamp = 2;
+    CHECK(etag_of(one) != etag_of(other));
+    CHECK(etag_of(former) == "\"5-2\"");
+  }
+
   TEST_CASE("the name of a file is told to old and new clients") {
     CHECK(disposition("inline", "a.txt") == "inline; filename=\"a.txt\"; filename*=UTF-8''a.txt");
     CHECK(disposition("attachment", "Größe \"1\"%41\\.bin") ==
