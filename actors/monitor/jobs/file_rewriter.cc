@@ -51,10 +51,13 @@ class FileRewrite {
     DFS_CO_VALUE(const TreeRow tree, Rows(head_.table).require<TreeRow>(keys::tree()));
     const BeginNameIndex command;
     if (!tree.names) DFS_AWAIT_OK(apply_command(head_, command));
-    Rows rows(head_.table);
-    DFS_CO_VALUE(const bool indexes, is_indexing_names(rows));
-    if (indexes) co_return Error{Code::busy, "it waits for the job index; see dfsctl tasks"};
-    co_return Result<void>();
+    while (true) {
+      Rows rows(head_.table);
+      DFS_CO_VALUE(const bool indexes, is_indexing_names(rows));
+      if (!indexes) co_return Result<void>();
+      DFS_AWAIT_OK(gate_(0));
+      DFS_AWAIT_OK(apply_command(head_, IndexNames()));  // the job "index" may be paused
+    }
   }
 
   // Returns where the next commit begins; UINT64_MAX: there is none.

@@ -314,6 +314,14 @@ TEST_SUITE("sim") {
     point();
   }
 
+  TEST_CASE_FIXTURE(ProofRig, "a paused index does not stop a file that follows its directory") {
+    store("/large", 200'000);
+    steer("index", TaskAction::pause);
+    site.ask(Rename{"/large", "/secret/large"});
+    wait(10s);
+    CHECK(site.ask(Stat{"/secret/large"}).info.encrypted);
+  }
+
   TEST_CASE_FIXTURE(ProofRig, "a new sealing key cancels neither a restore nor a check") {
     store_each_kind();
     begin();
