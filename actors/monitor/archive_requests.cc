@@ -32,6 +32,7 @@ Result<JudgeBlocksReply> sparing_held(const VaultJobs& vault, const JudgeBlocks&
 
 void ArchiveRequests::on(const Envelope&, const NodeReport& report) {
   guard_.heard(report.mark);
+  if (!reign_->archiving) return;  // that mark has ended the lead
   reign_->archiving->on(report);
   if (!reign_->archiving || !reign_->archiving->is_outdated()) return;
   reign_->repairs.reset();

@@ -11,9 +11,9 @@ namespace {
 
 constexpr const char* kLostFolder = "/lost";
 constexpr const char* kCheckpointFolder = "/table";
+// A directory without one of these two is the rest of a crash.
 constexpr const char* kNoteFile = "/note";
-constexpr const char* kUnfinished = ".part";
-constexpr const char* kKept = ".kept";
+constexpr const char* kKeptFile = "/kept";
 constexpr size_t kWaitingTablesMax = 4;
 constexpr size_t kLostPieceBytes = 1 << 20;
 
@@ -21,9 +21,22 @@ std::string piece_path(const std::string& directory, LogIndex first) {
   return directory + "/" + std::to_string(first) + ".log";
 }
 
-Result<std::vector<std::string>> lost_names(Disk& disk, const std::string& home) {
+struct LostDirectories {
+  std::vector<std::string> waiting, kept, rests;
+};
+
+Result<LostDirectories> lost_directories(Disk& disk, const std::string& home) {
+  LostDirectories all;
   DFS_VALUE(const bool has_any, disk.exists(home + kLostFolder));
-  return has_any ? disk.list(home + kLostFolder) : std::vector<std::string>();
+  if (!has_any) return all;
+  DFS_VALUE(const std::vector<std::string> names, disk.list(home + kLostFolder));
+  for (const std::string& name : names) {
+    const std::string directory = home + kLostFolder + "/" + name;
+    DFS_VALUE(const bool waits, disk.exists(directory + kNoteFile));
+    DFS_VALUE(const bool is_kept, disk.exists(directory + kKeptFile));
+    (waits ? all.waiting : is_kept ? all.kept : all.rests).push_back(directory);
+  }
+  return all;
 }
 
 Result<void> sync_checkpoint(Disk& disk, const std::string& directory) {
@@ -56,29 +69,26 @@ Result<void> set_table_aside(Disk& disk, Table& table, LogStore* log, const std:
   const std::string folder = home + kLostFolder;
   const std::string directory =
       folder + "/" + std::to_string(applied.index) + "-" + std::to_string(applied.hash);
-  DFS_VALUE(const bool is_there, disk.exists(directory));
-  if (is_there) return disk.sync_directory(folder);
-  DFS_VALUE(const std::vector<LostTable> waiting, lost_tables(disk, home));
-  if (waiting.size() >= kWaitingTablesMax) {
+  DFS_VALUE(const LostDirectories all, lost_directories(disk, home));
+  if (std::ranges::contains(all.waiting, directory) || std::ranges::contains(all.kept, directory))
+    return disk.sync_directory(directory);
+  if (all.waiting.size() >= kWaitingTablesMax) {
     return {Code::busy, "the files of other tables in " + folder + " still wait for their rescue"};
   }
-  const std::string part = folder + "/new" + kUnfinished;
-  DFS_CHECK(disk.remove_tree(part));
-  DFS_CHECK(disk.make_directories(part));
-  DFS_CHECK(table.checkpoint(disk, part + kCheckpointFolder, kAppliedKey));
-  DFS_CHECK(sync_checkpoint(disk, part + kCheckpointFolder));
-  if (log != nullptr) DFS_CHECK(write_log_after(disk, *log, applied, part));
-  DFS_CHECK(write_file_atomically(disk, part + kNoteFile, encode(loss)));
-  DFS_CHECK(disk.rename(part, directory));
-  return disk.sync_directory(folder);
+  for (const std::string& rest : all.rests) DFS_CHECK(disk.remove_tree(rest));
+  DFS_CHECK(disk.make_directories(directory));
+  DFS_CHECK(table.checkpoint(disk, directory + kCheckpointFolder, kAppliedKey));
+  DFS_CHECK(sync_checkpoint(disk, directory + kCheckpointFolder));
+  DFS_CHECK(disk.sync_directory(directory));
+  if (log != nullptr) DFS_CHECK(write_log_after(disk, *log, applied, directory));
+  return write_file_atomically(disk, directory + kNoteFile, encode(loss));
 }
 
 Result<std::vector<LostTable>> lost_tables(Disk& disk, const std::string& home) {
-  DFS_VALUE(const std::vector<std::string> names, lost_names(disk, home));
+  DFS_VALUE(const LostDirectories directories, lost_directories(disk, home));
   std::vector<LostTable> all;
-  for (const std::string& name : names) {
-    if (name.contains('.')) continue;
-    LostTable& lost = all.emplace_back(home + kLostFolder + "/" + name);
+  for (const std::string& directory : directories.waiting) {
+    LostTable& lost = all.emplace_back(directory);
     DFS_VALUE(const std::string note, read_file(disk, lost.directory + kNoteFile));
     DFS_VALUE(lost.loss, decode<TableLoss>(note));
   }
@@ -106,17 +116,15 @@ Result<void> load_lost_table(Disk& disk, const LostTable& lost, const std::strin
 }
 
 Result<void> retire_lost_table(Disk& disk, const LostTable& lost, bool keeps) {
-  const std::string folder = lost.directory.substr(0, lost.directory.rfind('/'));
-  const std::string target = keeps ? lost.directory + kKept : folder + "/old" + kUnfinished;
-  DFS_CHECK(disk.remove_tree(target));
-  DFS_CHECK(disk.rename(lost.directory, target));
-  DFS_CHECK(disk.sync_directory(folder));
-  return keeps ? Result<void>() : disk.remove_tree(target);
+  const std::string note = lost.directory + kNoteFile;
+  DFS_CHECK(keeps ? disk.rename(note, lost.directory + kKeptFile) : disk.remove(note));
+  DFS_CHECK(disk.sync_directory(lost.directory));
+  return keeps ? Result<void>() : disk.remove_tree(lost.directory);
 }
 
 Result<bool> keeps_lost_table(Disk& disk, const std::string& home) {
-  DFS_VALUE(const std::vector<std::string> names, lost_names(disk, home));
-  return std::ranges::any_of(names, [](const std::string& name) { return name.ends_with(kKept); });
+  DFS_VALUE(const LostDirectories all, lost_directories(disk, home));
+  return !all.kept.empty();
 }
 
 }  // namespace dfs

@@ -62,8 +62,12 @@ Result<void> restore_on(Site& site, Machine& restorer) {
   restorer.flags = {
       .recovery = server::Recovery::archive, .named = "keys", .copy = site.saved_keys};
   for (Machine* machine : machines) machine->power_on();
-  const RestoreOptions options{.nodes = static_cast<uint32_t>(machines.size())};
+  RestoreOptions options{.nodes = static_cast<uint32_t>(machines.size())};
   return site.within(2min, "the restore", [&]() -> Result<void> {
+    if (machines.size() < site.members.size()) {
+      const std::string word = server::kHeadFolder + std::string("/restoring");
+      options.confirm = read_file(restorer.roles.head().disk(), word).value_or("");
+    }
     DFS_CHECK(site.await(restore_heads(site.client(), options)));
     return {};
   });

@@ -152,7 +152,8 @@ Result<void> change_row(Site& site, Users& users) {
   (void)site.ask(TransferLead{machine.disks().head_files().identity.member});
   DFS_CHECK(users.check_answers(client_in(reader), 3s, path));
   reader.kill(Crash::process);
-  // The log may have written that row again.
+  // The log may have written that row again, or may have made other files from it.
+  (void)site.mute("files-rescued");
   if (site.mute("table-differed")) ++site.findings.tally["a changed row is told"];
   return {};
 }
