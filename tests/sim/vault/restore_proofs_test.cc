@@ -1,11 +1,13 @@
 // What a restore and the healing promise, compared with the bytes.
 #include "actors/client/sealing_change.h"
 #include "actors/monitor/content/forwarders.h"
+#include "actors/monitor/retrieval/fates.h"
 #include "actors/monitor/rows/predecessor_rows.h"
 #include "actors/monitor/rows/tally_rows.h"
 #include "messages/cluster/maintenance.h"
 #include "messages/cluster/moves.h"
 #include "messages/cluster/space.h"
+#include "messages/crypto/join_token.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/encoding/json.h"
 #include "tests/shrinking.h"
@@ -20,7 +22,7 @@ namespace dfs::sim::everything {
 namespace {
 
 struct ProofRig : VaultRig {
-  ProofRig() {
+  explicit ProofRig(Duration history = 24h) : VaultRig(history) {
     site.ask(StartPacking{});
     site.use_pool({.name = "secret", .encrypted = true}, "/secret");
   }
@@ -136,22 +138,24 @@ TEST_SUITE("sim") {
     check_each_key_came_once();
   }
 
-  TEST_CASE_FIXTURE(ProofRig, "a restore mends files and versions that the healing cannot") {
+  TEST_CASE("a restore mends files and versions that the healing cannot") {
+    ProofRig rig(2s);
+    Site& site = rig.site;
     RestoreOrdeal ordeal(site.stage, site.drill);
-    begin();
+    const auto lose_folders = [&] {
+      REQUIRE(ordeal.remove_folders());
+      rig.wait(10s);
+      CHECK(Rows(rig.head().table()).require<ContentRow>(keys::content())->live == 0);
+    };
+    rig.begin();
     REQUIRE(ordeal.save_folders({"default", "secret"}));
-    REQUIRE(ordeal.remove_folders());
-    site.ask(ForgetHistory{"/"});
-    wait(5s);
+    lose_folders();
     REQUIRE(ordeal.restore_folders(RestoreWay::missing));  // into objects that the vault lacks
     const Ino ino = site.ask(Stat{"/rotting/twin"}).info.ino;
     rot_all_blocks(site.stage.cluster);
     CHECK(ordeal.restore_folders(RestoreWay::missing));
     CHECK(site.ask(Stat{"/rotting/twin"}).info.ino == ino);
-    REQUIRE(ordeal.remove_folders());
-    site.ask(ForgetHistory{"/"});
-    wait(5s);
-    CHECK(Rows(head().table()).require<ContentRow>(keys::content())->live == 0);
+    lose_folders();
   }
 
   TEST_CASE_FIXTURE(ProofRig, "a restore misses a rotten file that the vault lacks") {
@@ -165,18 +169,19 @@ TEST_SUITE("sim") {
   }
 
   TEST_CASE_FIXTURE(ProofRig, "equal versions of two timelines have other ETags, and differ") {
-    site.ask(ChangeBucket{"/s3/b"});
-    store("/s3/b/edited", kObjectBytes);
-    store("/s3/b/put", kObjectBytes);
+    site.ask(ChangeBucket{"/s3/box"});
+    store("/s3/box/edited", kObjectBytes);
+    store("/s3/box/put", kObjectBytes);
     begin();
     const int64_t fork_ms = site.drill.watch->points().back().time_ms;
     const auto change = [this](char byte) {
-      write_inside("/s3/b/edited", byte);
-      site.put("/s3/b/put", std::string(kObjectBytes, byte));
-      return std::pair(site.ask(ListKeys{"/s3/b"}).entries, site.ask(Stat{"/s3/b/edited"}).info);
+      write_inside("/s3/box/edited", byte);
+      site.put("/s3/box/put", std::string(kObjectBytes, byte));
+      return std::pair(site.ask(ListKeys{"/s3/box"}).entries,
+                       site.ask(Stat{"/s3/box/edited"}).info);
     };
     const auto [first_keys, first] = change('A');
-    const std::string wanted = *site.get("/s3/b/edited");
+    const std::string wanted = *site.get("/s3/box/edited");
     wait(2s);
     point();
     const PointChoice lost = PointChoice::of(site.drill.watch->points().back());
@@ -186,11 +191,24 @@ TEST_SUITE("sim") {
     CHECK(first.stamp != second.stamp);
     for (size_t i = 0; i < 2; ++i) CHECK(first_keys.at(i).etag != second_keys.at(i).etag);
 
-    const RestoreFromVault wish{.path = "/s3/b", .point = lost, .overwrite = true};
+    const RestoreFromVault wish{.path = "/s3/box", .point = lost, .overwrite = true};
     CHECK(restore(wish).restores.front().files == 2);
-    CHECK(site.has("/s3/b/edited", wanted));
-    CHECK(site.ask(ListKeys{"/s3/b"}).entries.at(0).etag == first_keys.at(0).etag);
+    CHECK(site.has("/s3/box/edited", wanted));
+    CHECK(site.ask(ListKeys{"/s3/box"}).entries.at(0).etag == first_keys.at(0).etag);
     CHECK(restore(wish).restores.front().kept == 2);
+  }
+
+  TEST_CASE("content from before the stamps is the same only by its checksum or its entry") {
+    const retrieval::OrderRow order{.proves = true};
+    Found former{5, {}};
+    former.inode.size = former.inode.version = former.inode.since = 2;
+    former.inode.crc32c_unknown = true;
+    Found present = former;
+    CHECK(retrieval::has_same_content(order, present, former));
+    ++present.inode.since_ms;
+    CHECK_FALSE(retrieval::has_same_content(order, present, former));
+    present.inode.crc32c_unknown = former.inode.crc32c_unknown = false;
+    CHECK(retrieval::has_same_content(order, present, former));
   }
 
   TEST_CASE_FIXTURE(ProofRig,
@@ -329,11 +347,10 @@ TEST_SUITE("sim") {
     bool waits = false;
     bool has_changed = false;
     bucket.refuses = [&](const std::string& request) {
-      const bool is_refused = request.starts_with("GET heads/") && !has_changed;
-      waits = waits || is_refused;
-      return is_refused;
+      waits = waits || request.starts_with("GET heads/");
+      return waits && !has_changed;
     };
-    site.stage.saved_keys.use("the second sealing key");
+    site.stage.saved_keys.use(hash_of_token("the second sealing key"));
     client().scope().spawn(change_key_when(&waits, client(), site.stage.saved_keys, &has_changed));
     SUBCASE("a restore") {
       restore({.path = "/secret", .to = "/copy"});
