@@ -6,6 +6,7 @@
 #include "actors/monitor/moves/move_walk.h"
 #include "actors/monitor/moves/operations.h"
 #include "messages/cluster/vault.h"
+#include "messages/tasks.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"
 
 namespace dfs {
@@ -54,7 +55,7 @@ struct SafetyMachine : BucketMachine {
   }
   Result<CommitWritesReply> copy_range(const std::string& from, const std::string& to,
                                        uint64_t length) {
-    must(ask(CommitFile{.path = to}));
+    must(put(to, ""));
     must(tell(BeginNameIndex()));
     return ask(CommitWrites{.file = {kRootIno, to},
                             .edit = Edit::copy,
@@ -138,6 +139,21 @@ TEST_SUITE("monitor") {
     CHECK(m.reason(m.ask(part)) == "pool");
     m.must(m.ask(m.copy_of(source, "copy", {0, 7})));
     CHECK(m.marks().empty());
+  }
+
+  TEST_CASE("safety: a small part of an upload waits for a pack in the pool of its key") {
+    SafetyMachine m;
+    m.must(m.ask(StartPacking()));
+    m.give_pool(m.path("thin"), "one");
+    const std::string bytes(2 * kTinyBytesMax, 'x');
+    CommitFile small = m.content("thin/k", "");
+    small.size = bytes.size();
+    small.crc32c = crc32c(bytes);
+    small.content.bytes = bytes;
+    m.must(m.ask(m.upload("thin/k",
+                          {{.name = m.name("thin/k"), .etag = m.etag(bytes), .stored = {small}}})));
+    const auto file = m.must(Rows(*m.table).require<InodeRow>(keys::inode(m.ino_of(small.path))));
+    CHECK(m.object(file.slices.front().object)->pool == m.id_of("one"));
   }
 
   TEST_CASE("safety: a copy shares no object that a move holds") {
@@ -350,7 +366,7 @@ TEST_SUITE("monitor") {
     SafetyMachine m;
     const ObjectId id = m.add_file("/keep/f");
     for (size_t i = 0; i < 3 * SharerSearch::kStepRows; ++i) {
-      m.must(m.ask(CommitFile{.path = "/other/" + std::to_string(i)}));
+      m.must(m.put("/other/" + std::to_string(i), ""));
     }
     const SafetyMachine::Plan alone = m.by_order("/keep", "one");
     CHECK(alone.moves == Objects{id});
