@@ -229,13 +229,23 @@ class KeyPut {
                    error_at(Code::conflict, "plain bytes stay out of an encrypted pool", path_));
   }
 
+  // A small part gets its pack in the pool of its key, and not in that of the bucket.
+  Result<void> queue(ObjectId id, const std::string& path, const Found& file) {
+    if (id == 0 || request_.part == 0 || rows_.level() < kSafeDefaultsLevel) {
+      return queue_whole_file(rows_, id, path, file.ino);
+    }
+    DFS_VALUE(const std::string pool, pool_for(rows_, first_missing(rows_, path_)));
+    return queue_for_packing(rows_, id, pool,
+                             {.path = path, .ino = file.ino, .mode = file.inode.mode});
+  }
+
   Result<Found> write(const std::string& path) {
     DFS_VALUE(const ObjectId spilled, spill_content(rows_, reasons_, content_, !pool_.empty()));
     DFS_VALUE(Found file, write_key_file(rows_, reasons_, path, content_, request_.metadata));
     DFS_CHECK(check_encryption());
     DFS_CHECK(sharing_.note_copy(file.ino));
     DFS_CHECK(place(spilled));
-    DFS_CHECK(queue_whole_file(rows_, spilled, path, file.ino));
+    DFS_CHECK(queue(spilled, path, file));
     for (const CommitFile& stored : request_.stored) {
       if (stored.layout.object == 0) continue;
       DFS_CHECK(accept_object(rows_, stored, file.ino));

@@ -71,7 +71,7 @@ void PlaceWatch::take(const Batch& batch) {
 // The table does not have the batch yet.
 void PlaceWatch::note(const std::string& key, const std::optional<std::string>& value, News& news) {
   Rows rows(table_);
-  news.restores = news.restores || key.starts_with("retrieval-");
+  news.restores |= key.starts_with("retrieval-") || (key.front() == keys::kKeyVersion && !value);
   if (key.front() == keys::kInode) {
     const auto before = surely(rows.get<InodeRow>(key));
     const InodeRow now = value ? surely(decode<InodeRow>(*value)) : before.value_or(InodeRow());
@@ -185,11 +185,13 @@ void PlaceWatch::judge(Ino ino, const File* before, File& now, const News& news)
 
 // A batch may have several entries, so the pools before it count too.
 void PlaceWatch::judge_copy(Ino ino, const File& now, ObjectId id, const News& news) {
-  const auto has_it = [&](const auto& other) {
-    return other.first != ino && other.second.objects.contains(id);
+  // The parts that a file was joined from are in a removed directory.
+  const auto is_source = [&](const auto& other) {
+    if (other.first == ino || !other.second.objects.contains(id)) return false;
+    const std::optional<File> source = look_at(other.first);
+    return source && !source->above.empty();
   };
-  const auto source = std::ranges::find_if(files_, has_it);
-  if (source == files_.end() || news.restores || !is_watching_) return;
+  if (news.restores || !is_watching_ || std::ranges::none_of(files_, is_source)) return;
   Rows rows(table_);
   const std::optional<PoolId> pool = now.objects.at(id).pool;
   const Ino directory = surely(rows.require<InodeRow>(keys::inode(ino))).parent;

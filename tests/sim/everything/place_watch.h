@@ -45,8 +45,8 @@ class PlaceWatch {
   struct News {
     std::set<Ino> files;
     bool concerns_all = false;
-    bool sets_pool = false;  // of a directory, or the copies of a pool
-    bool restores = false;
+    bool sets_pool = false;              // of a directory, or the copies of a pool
+    bool restores = false;               // a former version of a key, or a file from the vault
     std::map<Ino, PoolId> former_pools;  // of the directories of changed files
   };
 
