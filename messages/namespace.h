@@ -438,7 +438,7 @@ struct CopyFileReply {
 };
 // Gives the file at `to` the content that the one at `from` has, or had, without copying a byte:
 // both name the same object, which lives for as long as either does. A new file gets the mode of
-// the other one. `conflict` when `to` goes to an encrypted pool and the content is not encrypted.
+// the other one. `conflict` with the reason "pool" unless the pool of `to` stores content that way.
 struct CopyFile {
   std::string from;
   std::string to;                          // may be `from`, with `at`

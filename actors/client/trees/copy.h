@@ -1,4 +1,4 @@
-// Copies a file, a link or a tree inside the cluster, from now or from the past. No content moves.
+// Copies a file, a link or a tree inside the cluster, from now or from the past.
 #pragma once
 
 #include <string>

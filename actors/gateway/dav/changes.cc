@@ -30,7 +30,7 @@ HttpResponse of_creation(Result<HttpResponse> answer) {
   return response;
 }
 
-// No byte of content moves. It follows no link at `to` or below it.
+// It follows no link at `to` or below it.
 Task<Result<void>> copy_tree(const DavRequest& request, std::string to, bool deep, bool replace) {
   const Call& call = request.call;
   trees::Copy order{request.resource.real, to};

@@ -90,7 +90,7 @@ constexpr std::array kRoutes = {
     Route{"POST", "/api/v1/move", DFS_NAMED(move_entry), "rename or move", "", schema_of<MoveOrder>,
           schema_of<ChangeView>},
     Route{"POST", "/api/v1/copy", DFS_NAMED(copy_entry),
-          "copy a file or a directory, without moving content", "at", schema_of<MoveOrder>,
+          "copy a file or a directory inside the cluster", "at", schema_of<MoveOrder>,
           schema_of<ChangeView>},
     Route{"GET", "/api/v1/zip{path}", DFS_NAMED(get_zip), "a directory as a ZIP archive", "at"},
     Route{"POST", "/api/v1/zip{path}", NamedHandler{get_zip, "get_zip_of_selection"},

@@ -88,7 +88,7 @@ int copy(Context& context, const CopyOptions& options) {
 }
 
 void declare_copy_command(Command dfsctl) {
-  Command command = dfsctl.add("cp", "copy inside the cluster; no content is moved",
+  Command command = dfsctl.add("cp", "copy files and trees inside the cluster",
                                {"dfsctl cp /films/a.mkv /films/b.mkv",
                                 "dfsctl cp -r --at 2h /project /project-two-hours-ago"});
   CopyOptions& options = command.runs(copy);
@@ -103,7 +103,8 @@ void declare_copy_command(Command dfsctl) {
   add_at_option(command);
   options.lock = add_lock_options(command, true);
   command.notes(
-      "A copy names the same stored bytes, which are kept for as long as anything names them.");
+      "A copy names the same stored bytes, which are kept for as long as anything names them.\n"
+      "A copy into another pool gets its own bytes, which pass through this machine.");
 }
 const Registration kCopyCommand(Section::names, {"cp"}, declare_copy_command);
 
