@@ -14,6 +14,7 @@
 #include "messages/cluster/space.h"
 #include "messages/namespace.h"
 #include "messages/raft.h"
+#include "messages/xattrs.h"
 
 namespace dfs {
 
@@ -87,8 +88,9 @@ struct LostFile {
   uint32_t uid = 0;
   std::string owner = {};  // these two tell whether the uid means the same user here
   int64_t owner_created_ms = 0;
+  std::vector<Xattr> xattrs = {};
   DFS_FIELDS(content, path, type, mode, size, modified_ns, target, key_check, uid, owner,
-             owner_created_ms)
+             owner_created_ms, xattrs)
 };
 // Adds one stretch to a rescued file. The file gets its name with the last one. Errors as
 // CommitFile; `conflict` if the cluster has the file up to another place than `from`.
@@ -107,6 +109,7 @@ struct CommitRescue {
     if (uploads.size() > 1) return "more than one upload";
     if (file.type != FileType::file && file.type != FileType::link) return "it is no file or link";
     if (const char* const why = bad_path(file.path)) return why;
+    if (const char* const why = bad_xattrs(file.xattrs)) return why;
     if (file.path == "/") return "the file has no name";
     return uploads.empty() ? nullptr : uploads.front().layout.invalid();
   }

@@ -7,6 +7,7 @@
 #include "actors/monitor/rescue/operations.h"
 #include "actors/monitor/retrieval/strangers.h"
 #include "actors/monitor/tree/operations.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs::rescue {
 
@@ -92,6 +93,15 @@ InodeRow inode_for(const CommitRescue& request, const RescuedFileRow& content) {
   return inode;
 }
 
+// The others may give rights.
+std::vector<Xattr> xattrs_of_users(std::vector<Xattr> xattrs) {
+  std::erase_if(xattrs, [](const Xattr& each) {
+    return !each.name.starts_with(kXattrPrefix) ||
+           each.name == std::string(kMetadataPrefix) + kGrantsMetadata;
+  });
+  return xattrs;
+}
+
 Result<void> add_file(VersionedRows& rows, const CommitRescue& request,
                       const RescuedFileRow& content) {
   DFS_VALUE(const Requester owner, owner_of(rows, request.file));
@@ -105,6 +115,8 @@ Result<void> add_file(VersionedRows& rows, const CommitRescue& request,
   inode.created_ms = rows.time_ms();
   rows.date_content(inode);
   rows.insert(keys::inode(ino), inode);
+  if (auto xattrs = xattrs_of_users(request.file.xattrs); !xattrs.empty())
+    replace_xattrs(rows, ino, std::move(xattrs));
   rows.put(keys::entry(place.parent, place.name), EntryRow{ino, inode.type});
   DFS_CHECK(touch_directory(rows, place.parent, 1, 0));
   if (inode.type == FileType::link) {

@@ -106,6 +106,7 @@ Result<void> LostWalk::walk_versions(Rows& rows, std::vector<ChangedFile>& found
 
 Result<void> LostWalk::consider(Rows& rows, std::string path, Ino ino, InodeRow inode,
                                 std::vector<ChangedFile>& found) const {
+  const bool is_in_tree = !way_.empty();
   const bool is_link = inode.type == FileType::link;
   if (inode.last_change() <= fork_ || (inode.type != FileType::file && !is_link)) return {};
   DFS_VALUE(const retrieval::IdHolder owner, retrieval::holder_of(rows, false, inode.uid));
@@ -120,6 +121,8 @@ Result<void> LostWalk::consider(Rows& rows, std::string path, Ino ino, InodeRow 
                 inode.uid,
                 owner.name,
                 owner.created_ms};
+  if (const auto xattrs = rows.get<XattrRow>(keys::xattrs(ino)); is_in_tree && xattrs && *xattrs)
+    file.xattrs = (*xattrs)->xattrs;
   found.push_back({std::move(file), std::move(inode)});
   return {};
 }

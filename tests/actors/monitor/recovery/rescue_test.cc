@@ -83,6 +83,19 @@ TEST_SUITE("monitor") {
     CHECK(both.living.stat("/lost+found/uid-1001/work/file").code() == Code::denied);
   }
 
+  TEST_CASE("a rescued file keeps the extended attributes that give no rights") {
+    TwoTimelines both;
+    REQUIRE(both.lost.put("/file", "x").ok());
+    for (const char* name : {"user.colour", "user.s3.grants"}) {
+      REQUIRE(both.lost.ask(SetXattr{.path = "/file", .name = name, .value = {"value"}}).ok());
+    }
+    both.rescue();
+    const Ino ino = both.living.stat("/lost+found/uid-0/file")->ino;
+    const auto row = Rows(*both.living.table).require<XattrRow>(keys::xattrs(ino));
+    REQUIRE(row->xattrs.size() == 1);
+    CHECK(row->xattrs[0].name == "user.colour");
+  }
+
   TEST_CASE("a rescue does not use a /lost+found that others can change") {
     TwoTimelines both;
     REQUIRE(both.living.make_dir("/lost+found").ok());
