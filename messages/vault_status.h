@@ -27,7 +27,7 @@ struct VaultStatus {
   LogIndex point_index = 0;  // of the newest point; 0: there is none yet
   int64_t point_ms = 0;
   uint64_t age_ms = 0;   // of the oldest change that the newest point lacks
-  bool current = false;  // it lacks no change, and there is no doubt
+  bool current = false;  // it lacks no change, and any doubt is only about the kit
   uint64_t objects = 0;  // in the bucket, with those that only older points need
   uint64_t bytes = 0;    // of these objects, before compression
   uint64_t backlog_objects = 0;
