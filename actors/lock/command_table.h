@@ -5,6 +5,7 @@
 
 #include "actors/accounts/machine/factor_machine.h"
 #include "actors/accounts/machine/health_machine.h"
+#include "actors/accounts/machine/lost_sessions.h"
 #include "actors/accounts/machine/operations.h"
 #include "actors/accounts/machine/policy_machine.h"
 #include "actors/accounts/machine/role_stamps.h"
@@ -44,6 +45,7 @@ inline constexpr auto kCommands = std::tuple(
     Applied<KeepHealth, keep_health, kServersLevel>(),
     Applied<KeepFindings, keep_findings, kFencingLevel>(),
     Applied<KeepMute, keep_mute, kFencingLevel>(),
+    Applied<RevokeLostSessions, revoke_lost_sessions, kSafeDefaultsLevel>(),
     Applied<KeepFactor, keep_factor, kFencingLevel>(),
     Applied<KeepOwnRoles, keep_own_roles, kFencingLevel>(),
     Applied<KeepPolicy, keep_policy, kFencingLevel>(),

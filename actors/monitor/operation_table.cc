@@ -371,6 +371,7 @@ constexpr OperationRow kRows[] = {
     question<CompareRescue, &RescueRequests::compare>(Access::heads, kSparesLeases),
     change<CommitRescue, rescue::commit_rescue, kSafeDefaultsLevel>(Access::heads, kLeavesDirectories),
     change<NoteRescue, rescue::note_rescue, kSafeDefaultsLevel>(Access::heads, kLeavesDirectories),
+    change<EndLostSessions>(Access::heads),
     change<CallHead>(Access::heads, kAnyHead | kWhileRebuilding),
     change<RetireHead>(Access::heads, kAnyHead | kWhileRebuilding),
 

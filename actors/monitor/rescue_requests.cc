@@ -1,5 +1,7 @@
 #include "actors/monitor/rescue_requests.h"
 
+#include "actors/accounts/machine/lost_sessions.h"
+
 namespace dfs {
 
 // The node of this server may know the keys of no other timeline. So the server looks for the
@@ -20,6 +22,11 @@ void RescueRequests::on(const Envelope& envelope, const RetireHead& request) {
   if (rescuer_.is_busy()) rescuer_.learn_brokers(request.brokers);
   head_.service.answer_with(
       envelope, Result<HeadRetired>(HeadRetired{rescuer_.is_busy(), rescuer_.keeps_table()}));
+}
+
+void RescueRequests::on(const Envelope& envelope, const EndLostSessions& request) {
+  const lock::RevokeLostSessions command{request.sessions};
+  head_.service.change_with(envelope, lock::RevokeLostSessions::kType, encode(command));
 }
 
 Result<RescueCompared> RescueRequests::compare(Rows& rows, const CompareRescue& request,

@@ -4,6 +4,7 @@
 #include "actors/monitor/recovery_guard.h"
 #include "actors/monitor/rescue/operations.h"
 #include "actors/monitor/rescue/rescuer.h"
+#include "messages/cluster/lost_sessions.h"
 
 namespace dfs {
 
@@ -18,6 +19,7 @@ class RescueRequests {
   void on(const Envelope& envelope, const CallHead& call);
   void on(const Envelope& envelope, const RetireHead& request);
 
+  void on(const Envelope& envelope, const EndLostSessions& request);
   Result<RescueCompared> compare(Rows& rows, const CompareRescue& request, const Requester& who);
 
  private:

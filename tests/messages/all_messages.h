@@ -31,6 +31,7 @@
 #include "messages/cluster/key_change.h"
 #include "messages/cluster/known_heads.h"
 #include "messages/cluster/log_in_trial.h"
+#include "messages/cluster/lost_sessions.h"
 #include "messages/cluster/maintenance.h"
 #include "messages/cluster/member_checks.h"
 #include "messages/cluster/moves.h"

@@ -1,6 +1,7 @@
 // Each limit of the protocol, just kept and just broken, with the reason that the peer is told.
 #include <doctest/doctest.h>
 
+#include "messages/cluster/lost_sessions.h"
 #include "messages/cluster/maintenance.h"
 #include "messages/cluster/rescue.h"
 #include "messages/cluster/vault_restore.h"
@@ -546,6 +547,7 @@ TEST_SUITE("messages") {
     check(&CompareRescue::grants, kRescueBatchMax);
     check(&NoteRescue::missed_paths, kMissedNamesMax);
     check(&LeaveTimeline::objects, kRescueBatchMax);
+    check(&EndLostSessions::sessions, kRescueBatchMax);
     check(&CallHead::brokers, kRescueBatchMax);
     check(&RetireHead::brokers, kRescueBatchMax);
   }

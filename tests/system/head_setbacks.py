@@ -6,6 +6,7 @@ import subprocess
 
 from loop_disk import LoopDisk
 from marks import mostly_waits, shows
+from people import DENIED
 from server_farm import Farm, welcome_of
 from server_keys import restore_as_the_manual_says
 from support import MIB, Skipped, check, check_equal, make_bytes, test, wait_until
@@ -118,6 +119,9 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     files = {"large": make_bytes(3 * MIB, 2), "small": b"small", "packed": make_bytes(20_000, 3)}
     for name, content in files.items():
         first.ctl(*ann, "put", first.file(name, content), f"/work/{name}")
+    eve = ("--ticket-dir", t.path("eve"))
+    first.ctl("user", "add", "eve", "--password-file", password)
+    first.ctl(*eve, "login", "eve", "--password-file", password)
     farm.network.heal()
 
     wait_for_rescue(client, {f"ann/work/{name}": content for name, content in files.items()})
@@ -127,6 +131,7 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     check_equal(client.ctl("ls", "/work").out.split(), ["large"], "the names")
     client.check_file("/work/large", later)
     client.ctl("fsck")
+    check("log" in first.ctl(*eve, "ls", "/work", wanted=DENIED).err, "a user of the lost timeline")
     client.ctl(*ann, "login", "ann", "--password-file", password)
     check_equal(client.ctl(*ann, "cat", "/lost+found/ann/work/small").out, "small", "for its owner")
     client.ctl(*bob, "login", "bob", "--password-file", password)

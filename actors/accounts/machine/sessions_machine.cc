@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "actors/accounts/machine/factor_machine.h"
+#include "actors/accounts/machine/lost_sessions.h"
 #include "actors/accounts/machine/operations.h"
 #include "messages/reasons.h"
 
@@ -276,6 +277,26 @@ Result<void> end_all(PendingRows& rows, const std::string& name, UserRow& user, 
   RevocationRow revoked;
   for (const Mark& mark : *sessions) add_to(revoked, tickets_of(rows, mark.row));
   return revoke_all(rows, name, *before, revoked, by);
+}
+
+// The other timeline may have given the number to another session.
+Result<RescueNoted> revoke_lost_sessions(PendingRows& rows, const RevokeLostSessions& command) {
+  for (const LostSession& lost : command.sessions) {
+    DFS_VALUE(const auto own, rows.get<SessionRow>(keys::session(lost.session)));
+    if (own && own->user == lost.user && own->began_ms == lost.began_ms) continue;
+    RevocationRow revoked{std::max(rows.time_ms(), lost.issued_ms),
+                          end_of_tickets(rows, lost.expires_ms)};
+    const std::string key = keys::revocation(lost.user, lost.session);
+    DFS_VALUE(const auto former, rows.get<RevocationRow>(key));
+    if (former) {
+      add_to(revoked, *former);
+      DFS_VALUE(UsersRow all, rows.require<UsersRow>(keys::users()));
+      --all.revocations;
+      rows.put(keys::users(), all);
+    }
+    DFS_CHECK(revoke(rows, lost.user, lost.session, revoked, By::admin));
+  }
+  return RescueNoted();
 }
 
 Result<void> end_log_ins(PendingRows& rows, const std::string& name, UserRow& user, By by) {

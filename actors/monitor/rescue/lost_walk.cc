@@ -2,9 +2,13 @@
 
 #include <map>
 
+#include "actors/accounts/machine/rows.h"
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/retrieval/strangers.h"
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/tree/former_homes.h"
+#include "actors/replica/section.h"
+#include "messages/doors/access_keys.h"
 
 namespace dfs::rescue {
 
@@ -125,6 +129,24 @@ Result<void> LostWalk::consider(Rows& rows, std::string path, Ino ino, InodeRow 
     file.xattrs = (*xattrs)->xattrs;
   found.push_back({std::move(file), std::move(inode)});
   return {};
+}
+
+// The tickets of an access key leave no trace in its row.
+Result<std::vector<LostSession>> sessions_since(Table& table, uint64_t first, int64_t since_ms,
+                                                int64_t now_ms) {
+  std::vector<LostSession> found;
+  const auto visit = [&](std::string_view key, std::string_view value) {
+    const Result<lock::SessionRow> row = decode<lock::SessionRow>(value);
+    if (row && row->expires_ms > now_ms &&
+        (row->issued_ms >= since_ms || !row->access_key.empty())) {
+      const int64_t expires_ms = row->share.empty() ? row->expires_ms : kNoEndMs;
+      found.push_back({read_u64(key, 1), row->user, row->began_ms, row->issued_ms, expires_ms});
+    }
+    return found.size() < kRescueBatchMax;
+  };
+  const std::string end = after_prefix(std::string(1, lock::keys::kSession));
+  DFS_CHECK(Section(table, kLockRows).scan(lock::keys::session(first), end, visit));
+  return found;
 }
 
 Result<LostObjects> objects_since(Table& table, ObjectId first, int64_t since_ms) {

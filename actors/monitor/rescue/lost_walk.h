@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/monitor/rescue/rows.h"
+#include "messages/cluster/lost_sessions.h"
 
 namespace dfs::rescue {
 
@@ -41,6 +42,11 @@ class LostWalk {
   std::string version_after_;
   bool has_ended_ = false;
 };
+
+// Some sessions from the number `first` on that may have got a ticket since `since_ms`, and have
+// not expired at `now_ms`. None: there are no more.
+Result<std::vector<LostSession>> sessions_since(Table& table, uint64_t first, int64_t since_ms,
+                                                int64_t now_ms);
 
 struct LostObject {
   ObjectMark mark;

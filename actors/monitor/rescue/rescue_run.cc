@@ -51,6 +51,7 @@ Task<Result<void>> RescueRun::go_on() {
   note_.next_object = facts.row.next_object;
   note_.next_tickets = facts.tickets + 1;
   if (!is_noted_) DFS_AWAIT_OK(note());
+  if (has_changes) DFS_AWAIT_OK(end_sessions());
   if (!followers_) DFS_AWAIT_OK(find_followers());
   if (has_changes) DFS_AWAIT_OK(copy_files());
   DFS_AWAIT_OK(drop_foreign_objects());
@@ -94,6 +95,24 @@ Task<Result<void>> RescueRun::find_fork() {
                      own == facts.milestones.end() ? facts.applied.index : own->previous);
   }
   walk_.emplace(*fork_);
+  co_return Result<void>();
+}
+
+// A restore has put the uids of both timelines apart, and its users stay logged in.
+Task<Result<void>> RescueRun::end_sessions() {
+  while (next_session_ != 0 && !note_.is_former) {
+    const auto read = [first = next_session_, since_ms = fork_ms_,
+                       now_ms = world_.head.bus.wall_ms()](Table& table) {
+      return sessions_since(table, first, since_ms, now_ms);
+    };
+    const Result<std::vector<LostSession>> page = DFS_AWAIT(source_.with_table(read));
+    if (!page && page.code() != Code::corrupt) co_return page.error();
+    if (!page || page->empty()) break;
+    const EndLostSessions request{*page};
+    DFS_AWAIT_OK(ask_cluster(world_.head, request));
+    next_session_ = page->back().session + 1;
+  }
+  next_session_ = 0;
   co_return Result<void>();
 }
 

@@ -25,6 +25,7 @@ class RescueRun {
 
  private:
   Task<Result<void>> find_fork();
+  Task<Result<void>> end_sessions();
   Task<Result<void>> find_followers();
   Task<Result<void>> copy_files();
   Task<Result<void>> copy_page();
@@ -44,6 +45,7 @@ class RescueRun {
   bool keeps_table_ = false;
   std::optional<LogIndex> fork_;  // both timelines have the entries up to here
   int64_t fork_ms_ = 0;           // a time before that
+  uint64_t next_session_ = 1;     // 0: none is left
   std::optional<std::vector<NodeView>> followers_;
   std::optional<LostWalk> walk_;
   std::deque<ChangedFile> page_;

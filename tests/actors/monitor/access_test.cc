@@ -85,9 +85,9 @@ const std::set<Type> kServedForVault = {
     ResumeVault::kType,       ListVaultFiles::kType,     RestoreFromVault::kType,
     ListVaultRestores::kType, CancelVaultRestore::kType, ConfirmKit::kType,
     GetVaultPlace::kType};
-const std::set<Type> kServedForRescues = {FindFork::kType,     CompareRescue::kType,
-                                          CommitRescue::kType, NoteRescue::kType,
-                                          CallHead::kType,     RetireHead::kType};
+const std::set<Type> kServedForRescues = {
+    FindFork::kType, CompareRescue::kType, CommitRescue::kType,   NoteRescue::kType,
+    CallHead::kType, RetireHead::kType,    EndLostSessions::kType};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
@@ -192,7 +192,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 178);
+    CHECK(understood.size() == 182);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||

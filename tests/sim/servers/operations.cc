@@ -65,8 +65,9 @@ Result<void> restore_on(Site& site, Machine& restorer) {
   RestoreOptions options{.nodes = static_cast<uint32_t>(machines.size())};
   return site.within(2min, "the restore", [&]() -> Result<void> {
     if (machines.size() < site.members.size()) {
-      const std::string word = server::kHeadFolder + std::string("/restoring");
-      options.confirm = read_file(restorer.roles.head().disk(), word).value_or("");
+      const auto word =
+          read_file(restorer.roles.head().disk(), server::kHeadFolder + std::string("/restoring"));
+      if (word) options.confirm = word->substr(0, word->find('\n'));
     }
     DFS_CHECK(site.await(restore_heads(site.client(), options)));
     return {};
