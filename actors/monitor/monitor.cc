@@ -250,6 +250,7 @@ void Monitor::State::open() {
     live_settings.begin();
     health.begin();
     trends.begin();
+    guard.begin();
     rescuer.begin();
     // A founder is ready when there is something to serve.
     if (!head_start.founds() || cluster().exists()) report_ready({});
@@ -398,6 +399,8 @@ void Monitor::State::receive(Envelope& envelope) {
                   Error{Code::unsupported, "message type " + number + " is not understood here"});
   }
   if (!authority.is_let_in(envelope, *row)) return;
+  const bool is_for_users = row->access == Access::users || row->access == Access::heads_or_users;
+  if (is_for_users && guard.is_refused_after_start(envelope)) return;
   if (serving() && !row->has(kWhileRebuilding) && guard.is_refused_for_rebuild(envelope)) return;
   const Result<void> understood = row->serve(*this, envelope);
   if (!understood) refuse(envelope, understood.error());

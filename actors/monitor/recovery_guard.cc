@@ -115,6 +115,24 @@ bool RecoveryGuard::is_refused_for_old_copy(const Envelope& envelope) {
          is_refused_as_doubtful(envelope);
 }
 
+// The only head of a server cannot see that it comes from a snapshot. Other heads need an election
+// before they call it.
+void RecoveryGuard::begin() {
+  const MonitorSettings& settings = head_.settings;
+  if (settings.grows && !settings.found && settings.restore.empty())
+    listens_until_ = head_.bus.now() + settings.replica.election_max * 3 / 2;
+}
+
+bool RecoveryGuard::is_refused_after_start(const Envelope& envelope) {
+  if (head_.bus.now() >= listens_until_ || !head_.replica.is_alone()) return false;
+  head_.service.refuse(envelope,
+                       {Code::unavailable,
+                        "this head has just started, and listens for other heads; ask again",
+                        {},
+                        100});
+  return true;
+}
+
 // The data of this leader is an old copy, or no node has said yet that it is not.
 bool RecoveryGuard::is_refused_as_doubtful(const Envelope& envelope) {
   if (reign_->archiving->is_outdated()) {

@@ -20,6 +20,7 @@ class RecoveryGuard {
                 std::function<void()> step_back)
       : head_(head), reign_(reign), identity_(identity), step_back_(std::move(step_back)) {}
 
+  void begin();  // when the replica is open
   uint64_t incarnation() const;
   void heard(const HeadsMark& mark);
   // The same for a mark that was sent to this head. True if its cluster has gone on without it.
@@ -32,6 +33,7 @@ class RecoveryGuard {
   bool is_of_own_incarnation(Envelope& envelope);
   bool is_refused_for_rebuild(const Envelope& envelope);
   bool is_refused_for_old_copy(const Envelope& envelope);  // of the lock actor
+  bool is_refused_after_start(const Envelope& envelope);   // about files
 
   // Why the cluster takes no changes; empty if it does.
   std::string recovery_text() const;
@@ -46,6 +48,7 @@ class RecoveryGuard {
   const Identity& identity_;
   const std::function<void()> step_back_;
   bool superseded_ = false;
+  Instant listens_until_ = Instant::min();
 };
 
 }  // namespace dfs

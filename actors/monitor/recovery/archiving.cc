@@ -12,7 +12,7 @@ namespace {
 constexpr Duration kMarkPeriod = std::chrono::milliseconds(500);
 constexpr Duration kAskPeriod = std::chrono::milliseconds(50);
 constexpr Duration kNodesAwaited = std::chrono::seconds(2);
-constexpr Duration kCallPeriod = std::chrono::seconds(2);
+constexpr Duration kCallPeriod = kMarkPeriod;
 constexpr Duration kProposePause = std::chrono::milliseconds(400);
 
 }  // namespace
