@@ -289,9 +289,13 @@ TEST_SUITE("sim") {
     steer("move", TaskAction::pause);
     Rows rows(head().table());
     REQUIRE(moves_under_way(rows)->size() == 4);
+    bucket.requests.clear();
     lose_all_blocks();
     wait(30s);
     check_files();
+    // The blocks of a refused healing may lie in their former group, and be readable too.
+    CHECK(Rows(head().table()).require<MovingRow>(keys::kMoving)->moves.empty());
+    check_each_key_came_once();
     steer("move", TaskAction::limit);
     steer("move", TaskAction::resume);
     wait(1min);
