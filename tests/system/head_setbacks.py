@@ -79,9 +79,20 @@ def a_head_from_an_old_copy_catches_up_and_carries_the_majority(t):
 def wait_for_rescue(host, files):
     """`files` has the content of each path below /lost+found."""
     for path, content in files.items():
-        wait_until(lambda path=path: host.begin("dfsctl", "stat", f"/lost+found/{path}").wait() == 0,
-                   f"the rescue of {path}", 120)
-        host.check_file(f"/lost+found/{path}", content)
+        found = f"/lost+found/{path}"
+        wait_until(lambda found=found: host.begin("dfsctl", "stat", found).wait() == 0, found, 120)
+        host.check_file(found, content)
+
+
+def add_user(host, name):
+    """Returns the flags with which the user calls dfsctl. The password is in the file `word`."""
+    flags = ("--ticket-dir", host.t.path(name))
+    first = host.file("first", b"the first password")
+    host.ctl("user", "add", name, "--password-file", first)
+    host.ctl(*flags, "login", name, "--password-file", first)
+    host.ctl(*flags, "passwd", "--password-file",
+             host.file("both", b"the first password\na long enough password\n"))
+    return flags
 
 
 def codes_of_findings(host):
@@ -96,8 +107,7 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     client, first, *others = farm.hosts
     client.connect(welcome_of(first.start().out))
     password = first.file("word", b"a long enough password")
-    for name in ("ann", "bob"):
-        client.ctl("user", "add", name, "--password-file", password)
+    ann, bob = add_user(client, "ann"), add_user(client, "bob")
     client.ctl("mkdir", "/work")
     client.ctl("chmod", "777", "/work")
     first.stop()
@@ -114,14 +124,12 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     os.rename(t.path("old"), first.data)
     farm.network.part(["a"], ["client", "b", "c"])
     first.start()
-    ann, bob = (("--ticket-dir", t.path(name)) for name in ("ann", "bob"))
     first.ctl(*ann, "login", "ann", "--password-file", password)
     files = {"large": make_bytes(3 * MIB, 2), "small": b"small", "packed": make_bytes(20_000, 3)}
     for name, content in files.items():
         first.ctl(*ann, "put", first.file(name, content), f"/work/{name}")
-    eve = ("--ticket-dir", t.path("eve"))
-    first.ctl("user", "add", "eve", "--password-file", password)
-    first.ctl(*eve, "login", "eve", "--password-file", password)
+    eve = add_user(first, "eve")
+    first.ctl(*eve, "ls", "/work")
     farm.network.heal()
 
     wait_for_rescue(client, {f"ann/work/{name}": content for name, content in files.items()})
@@ -134,8 +142,8 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     check("log" in first.ctl(*eve, "ls", "/work", wanted=DENIED).err, "a user of the lost timeline")
     client.ctl(*ann, "login", "ann", "--password-file", password)
     check_equal(client.ctl(*ann, "cat", "/lost+found/ann/work/small").out, "small", "for its owner")
-    client.ctl(*bob, "login", "bob", "--password-file", password)
-    check(client.begin("dfsctl", *bob, "cat", "/lost+found/ann/work/small").wait() != 0, "for bob")
+    refusal = client.ctl(*bob, "cat", "/lost+found/ann/work/small", wanted=DENIED).err
+    check("/lost+found/ann" in refusal and "denied" in refusal, refusal)
 
 
 @test
