@@ -64,11 +64,12 @@ Result<void> write_log_after(Disk& disk, LogStore& log, const AppliedRow& table,
 Result<void> set_table_aside(Disk& disk, Table& table, LogStore* log, const std::string& home,
                              const TableLoss& loss) {
   DFS_VALUE(const auto row, table.get(kAppliedKey));
-  if (!row) return {};
-  DFS_VALUE(const AppliedRow applied, decode<AppliedRow>(*row));
+  DFS_VALUE(const AppliedRow applied, row ? decode<AppliedRow>(*row) : AppliedRow());
+  const LogIndex last = std::max(applied.index, log != nullptr ? log->last() : 0);
+  if (last == 0) return {};
   const std::string folder = home + kLostFolder;
   const std::string directory =
-      folder + "/" + std::to_string(applied.index) + "-" + std::to_string(applied.hash);
+      folder + "/" + std::to_string(last) + "-" + std::to_string(applied.hash);
   DFS_VALUE(const LostDirectories all, lost_directories(disk, home));
   if (std::ranges::contains(all.waiting, directory) || std::ranges::contains(all.kept, directory))
     return disk.sync_directory(directory);

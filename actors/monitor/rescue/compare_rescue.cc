@@ -13,7 +13,8 @@ constexpr size_t kFormerValuesSearched = 256;
 // Now, or in the history. A file that the users have removed since is no loss.
 Result<bool> has_had_content(Rows& rows, const ContentMark& content) {
   const auto is_it = [&](const InodeRow& inode) {
-    return content_mark(content.ino, inode).digest == content.digest;
+    return content.digest == kAnyContent ||
+           content_mark(content.ino, inode).digest == content.digest;
   };
   const std::string key = keys::inode(content.ino);
   DFS_VALUE(const auto present, rows.get<InodeRow>(key));

@@ -36,8 +36,8 @@ std::string short_path(std::string path) {
   return bad_path(path) == nullptr ? path : "/" + path.substr(path.rfind('/') + 1, kNameBytesMax);
 }
 
-ChangedFile broken_file(const std::string& path) {
-  return {.file = {.path = short_path(path)}, .is_broken = true};
+ChangedFile broken_file(const std::string& path, Ino ino) {
+  return {.file = {.content = {ino, kAnyContent}, .path = short_path(path)}, .is_broken = true};
 }
 
 Result<std::map<Ino, std::string>> paths_of_buckets(Rows& rows) {
@@ -81,7 +81,7 @@ Result<void> LostWalk::walk_tree(Rows& rows, std::vector<ChangedFile>& found) {
     if (inode) {
       DFS_CHECK(consider(rows, std::move(path), entry->ino, std::move(*inode), found));
     } else {
-      found.push_back(broken_file(path));
+      found.push_back(broken_file(path, entry ? entry->ino : 0));
     }
   }
   if (entries.size() == limit) return {};

@@ -169,7 +169,7 @@ Task<Result<void>> RescueRun::copy_page() {
   for (const uint64_t from : known.has_until) {
     const ChangedFile& first = page_.front();
     if (first.is_broken) {
-      miss(first.file.path, "its row cannot be read");
+      if (from != kWholeFile) miss(first.file.path, "its row cannot be read");
     } else if (from != kWholeFile &&
                copied.insert(mix(first.file.content.digest, first.file.content.ino)).second) {
       DFS_AWAIT_OK(copy_first(from, known.directory));

@@ -27,6 +27,7 @@ struct RescuedFileRow {
 
 inline constexpr const char* kRescues = "rescue-run/";
 inline constexpr size_t kRescuesKept = 16;
+inline constexpr uint64_t kAnyContent = 0;  // the digest of a file whose row cannot be read
 
 inline std::string rescued_file_key(const ContentMark& content) {
   return keys::numbered(keys::numbered("rescue-file/", content.ino), content.digest);

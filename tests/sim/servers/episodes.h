@@ -22,6 +22,7 @@ Result<void> change_address(Site& site, Users& users);
 Result<void> return_to_past(Site& site, Users& users);
 Result<void> return_to_founding(Site& site, Users& users);
 Result<void> change_row(Site& site, Users& users);
+Result<void> change_row_at_work(Site& site, Users& users);
 Result<void> check_tables_agree(Site& site);
 
 // operations.cc

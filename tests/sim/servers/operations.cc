@@ -214,6 +214,7 @@ Result<void> restore_without_leader(Site& site, Users& users) {
       std::ranges::find_if(site.members, [](Machine* each) { return each->roles.leads(); });
   if (leader == site.members.end()) return {Code::not_found, "no head leads"};
   Machine& former = **leader;
+  if (site.random.chance(0.5)) DFS_CHECK(former.roles.head().table().flush());
   former.power_off();
   DFS_CHECK(restore_on(site, site.other_than(former)));
   DFS_CHECK(site.log_in(site.password));

@@ -7,17 +7,29 @@ namespace dfs::sim::servers {
 namespace {
 
 // The accidents that have more forms come twice.
-constexpr std::array kEpisodes = {hang_disk,          hang_disk,
-                                  return_to_past,     return_to_past,
-                                  cut_power,          cut_power,
-                                  start_clone,        miss_disks,
-                                  replace_disk,       stay_away,
-                                  change_address,     maintain,
-                                  exchange_server,    join_at_used_address,
-                                  change_keys,        restore_archive,
-                                  restore_vault,      return_to_founding,
-                                  return_to_founding, change_row,
-                                  change_row,         restore_without_leader};
+constexpr std::array kEpisodes = {hang_disk,
+                                  hang_disk,
+                                  return_to_past,
+                                  return_to_past,
+                                  cut_power,
+                                  cut_power,
+                                  start_clone,
+                                  miss_disks,
+                                  replace_disk,
+                                  stay_away,
+                                  change_address,
+                                  maintain,
+                                  exchange_server,
+                                  join_at_used_address,
+                                  change_keys,
+                                  restore_archive,
+                                  restore_vault,
+                                  return_to_founding,
+                                  return_to_founding,
+                                  change_row,
+                                  change_row,
+                                  change_row_at_work,
+                                  restore_without_leader};
 
 Result<void> stop_machines(Site& site, Users& users) {
   site.tell("machines stop as the cluster allows");

@@ -1,6 +1,7 @@
 // Episodes in which the table of a head is not that of the others.
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/rows/keys.h"
+#include "actors/replica/comparison.h"
 #include "tests/sim/network.h"
 #include "tests/sim/servers/episodes.h"
 
@@ -88,14 +89,16 @@ Result<void> set_back(Site& site, Users& users, Machine& machine, const MachineI
   return check_can_carry(site, users, machine);
 }
 
-// The name of a file goes, or it gets the inode of another one. Else any row goes.
-void change_one_row(Site& site, Users& users, Machine& machine, const std::string& path) {
+// The name of a file goes, or it gets the inode of another one. Else any row goes. Returns whether
+// the change lasts: the log may write any other row again.
+bool change_one_row(Site& site, Users& users, Machine& machine, const std::string& path) {
   const TableRows rows = rows_of_head(machine);
   const auto key_of = [](const std::string& file) { return keys::entry(kRootIno, file.substr(1)); };
   const auto own = path.empty() ? rows.end() : rows.find(key_of(path));
   const auto other = path.empty() ? rows.end() : rows.find(key_of(users.any_file()));
   Batch change;
-  if (own == rows.end() || site.random.chance(0.2)) {
+  const bool is_any_row = own == rows.end() || site.random.chance(0.3);
+  if (is_any_row) {
     const auto any = static_cast<ptrdiff_t>(site.random.below(rows.size()));
     change.erase(std::next(rows.begin(), any)->first);
   } else if (other != rows.end() && other != own && site.random.chance(0.5)) {
@@ -104,6 +107,16 @@ void change_one_row(Site& site, Users& users, Machine& machine, const std::strin
     change.erase(own->first);
   }
   DFS_ASSERT(machine.roles.head().table().write(change, Durability::synced).ok());
+  return !is_any_row;
+}
+
+Result<void> check_is_told(Site& site, bool lasts) {
+  DFS_CHECK(site.settle());
+  const Result<void> told = site.within(lasts ? 30s : 0s, "the finding of a changed row",
+                                        [&] { return site.mute("table-differed"); });
+  (void)site.mute("files-rescued");  // the head may have made other files from that row
+  site.findings.tally["a changed row is told"] += told.ok();
+  return lasts ? told : Result<void>();
 }
 
 }  // namespace
@@ -135,10 +148,11 @@ Result<void> change_row(Site& site, Users& users) {
   Machine& machine = *site.random.pick(heads);
   const std::string path = users.any_file();
   const bool loses_power = site.random.chance(0.5);
+  DFS_CHECK(machine.roles.head().table().flush());
   for (Machine* each : heads) {
     if (each == &machine || loses_power) each->power_off();
   }
-  change_one_row(site, users, machine, path);
+  const bool lasts = change_one_row(site, users, machine, path);
   machine.power_on();
   Process& reader = site.start_local_client(machine);
   site.world.run_for(1ms);
@@ -152,10 +166,17 @@ Result<void> change_row(Site& site, Users& users) {
   (void)site.ask(TransferLead{machine.disks().head_files().identity.member});
   DFS_CHECK(users.check_answers(client_in(reader), 3s, path));
   reader.kill(Crash::process);
-  // The log may have written that row again, or may have made other files from it.
-  (void)site.mute("files-rescued");
-  if (site.mute("table-differed")) ++site.findings.tally["a changed row is told"];
-  return {};
+  return check_is_told(site, lasts);
+}
+
+// No entry and no start shows it. Only the pass over the rows does.
+Result<void> change_row_at_work(Site& site, Users& users) {
+  site.tell("one row of a running head changes");
+  const std::vector<Machine*> heads = running_heads(site);
+  const bool lasts = change_one_row(site, users, *site.random.pick(heads), users.any_file());
+  site.world.run_for(TableComparison::kPassPause + 2 * TableComparison::kRangePeriod);
+  DFS_CHECK(check_tables_agree(site));
+  return check_is_told(site, lasts);
 }
 
 Result<void> check_tables_agree(Site& site) {
