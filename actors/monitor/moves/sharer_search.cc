@@ -142,6 +142,10 @@ Result<bool> SharerSearch::visit(Rows& rows, const Namer& namer, const std::vect
 Result<void> SharerSearch::judge(Rows& rows, const Namer& namer, const SafePool& to,
                                  Demotion& demotion) {
   auto own = movers_of(demotion, namer.ino);
+  if (own.empty() && namer.bucket == 0) {
+    DFS_VALUE(const bool is_part, is_joined_part(rows, namer));
+    if (is_part) return {};
+  }
   bool needs = false;
   if (namer.bucket != 0) {
     if (std::ranges::contains(own, namer.file.version, &MovedFile::version)) return {};
@@ -152,8 +156,7 @@ Result<void> SharerSearch::judge(Rows& rows, const Namer& namer, const SafePool&
     if (needs && !own.empty()) demotion.linked.insert(namer.ino);
   } else if (own.empty() && !demotion.is_needed) {
     DFS_VALUE(const Way way, way_of(rows, namer.file.parent, 0));
-    DFS_VALUE(const bool is_part, is_joined_part(rows, namer));
-    needs = !is_part && is_harmed(way.pool, to);
+    needs = is_harmed(way.pool, to);
   }
   if (!needs && !demotion.is_needed && namer.bucket == 0) {
     DFS_VALUE(needs, snapshots_need(rows, namer, to, own.empty() ? MovedFile() : own.front()));
@@ -192,19 +195,27 @@ Result<bool> SharerSearch::snapshots_need(Rows& rows, const Namer& namer, const 
     const auto& [index, snapshot] = *each;
     if (namer.file.parent == directory && snapshot.created_ms > now.moved_ms) break;
     DFS_VALUE(const Way then, way_of(rows, namer.file.parent, index));
-    if (!std::ranges::contains(then.up, snapshot.directory)) continue;
-    const bool is_below = mover.root == namer.ino || std::ranges::contains(then.up, mover.root);
-    if ((!is_below || then.pool != now.pool) && is_harmed(then.pool, to)) return true;
+    const auto top = std::ranges::find(then.up, snapshot.directory);
+    if (top == then.up.end()) continue;
+    // The snapshot is of a directory inside of the move, or of one that is still above the file.
+    const bool had_root = mover.root == namer.ino || std::ranges::contains(then.up, mover.root);
+    const bool is_meant = std::ranges::contains(top, then.up.end(), mover.root) ||
+                          (had_root && std::ranges::contains(now.up, snapshot.directory));
+    if ((!is_meant || then.pool != now.pool) && is_harmed(then.pool, to)) return true;
   }
   return false;
 }
 
-// History keeps the parts of a multipart upload beside the file that they have become.
+// The parts of a multipart upload stay beside the file that they have become: in a removed tree
+// until that is pruned, and then in history.
 Result<bool> SharerSearch::is_joined_part(Rows& rows, const Namer& namer) {
-  DFS_VALUE(const Way way, way_of(rows, namer.file.parent, namer.ended - 1));
+  DFS_VALUE(const auto orphan, rows.get<OrphanRow>(keys::orphan(namer.file.parent)));
+  const LogIndex ended = namer.ended == 0 && orphan ? orphan->ended : namer.ended;
+  if (ended == 0 || has_several_names(namer.file)) return false;
+  DFS_VALUE(const Way way, way_of(rows, namer.file.parent, ended - 1));
   if (way.up.size() < 3) return false;
   const std::string key = keys::entry(way.up[2], kUploadsDirectory);
-  DFS_VALUE(const auto entry, value_after<EntryRow>(rows, key, namer.ended - 1));
+  DFS_VALUE(const auto entry, value_after<EntryRow>(rows, key, ended - 1));
   return entry && entry->ino == way.up[1];
 }
 

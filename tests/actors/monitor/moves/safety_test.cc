@@ -344,7 +344,7 @@ TEST_SUITE("monitor") {
 
   TEST_CASE("safety: a transition takes no copy from another key") {
     SafetyMachine m;
-    const KeyName source = m.write("kept", "content");
+    const KeyName source = m.as(m.kOwner).write("kept", "content");
     m.must(m.ask(m.copy_of(source, "old/copy", {0, 7})));
     m.must(m.ask(
         m.upload("old/parts", {m.put_of("old/parts", "first"), m.put_of("old/parts", "second")})));
@@ -354,6 +354,11 @@ TEST_SUITE("monitor") {
     ChangeBucket change{m.bucket, BucketAction::set_documents};
     change.documents[document::kLifecycle] = encode(Lifecycle{{rule}});
     m.must(m.ask(change));
+    m.who.reset();
+    SUBCASE("the parts are in a removed tree") {}
+    SUBCASE("the parts are in history") {
+      m.prune();
+    }
     Rows rows(*m.table);
     ExpiryPass pass = ExpiryPass::for_transitions();
     while (!pass.has_ended()) m.must(pass.next_page(rows, {m.time_ms + 3 * m.kDayMs}));
