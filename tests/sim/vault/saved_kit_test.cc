@@ -38,8 +38,10 @@ struct KitOwner : VaultRig {
   // As `vault add`: it writes the kit first.
   void write_kit(bool is_cut_off) {
     kit.set_sealing_keys(site.stage.saved_keys);
-    if (!is_cut_off) return REQUIRE(add(kit).ok());
-    REQUIRE(site.stage.await(announce_kit(site.stage.client(), {kit.digest(), true})).ok());
+    const ConfirmKit written{kit.digest(), true};
+    const Result<void> done =
+        is_cut_off ? site.stage.await(announce_kit(site.stage.client(), written)) : add(kit);
+    REQUIRE(done.ok());
   }
 
   // The provider takes only the endpoint and the key that the cluster uses.
