@@ -130,8 +130,8 @@ def a_renamed_tree_follows_under_a_new_leader_and_the_checks_know_it_until_then(
     cluster.ctl("mv", "/thin/d", "/d")
     for name in files:
         told = stat(cluster, f"/d/{name}")
-        check_equal([told["durability"][field] for field in ("complete", "copies", "copies_wanted")],
-                    [False, 1, 2], f"the copies of {name}")
+        copies = [told["durability"][field] for field in ("complete", "copies", "copies_wanted")]
+        check_equal(copies, [False, 1, 2], f"the copies of {name}")
         check_equal(told["following"]["pool"], "default", "where the file goes")
     said = cluster.ctl("fsck", "/d", wanted=1).out
     check_equal(said.count("1 of 2 copies: the file still moves to the pool default"), 3, said)
