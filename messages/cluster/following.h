@@ -15,14 +15,14 @@ struct Following {
   uint32_t copies = 0;    // of that pool
   bool lacks_vault = false;
   bool lacks_encryption = false;
-  DFS_NUMBERED_MESSAGE(Following, 1105, any, pool, copies, lacks_vault, lacks_encryption)
+  DFS_NUMBERED_MESSAGE(Following, 596, any, pool, copies, lacks_vault, lacks_encryption)
 };
 // Tells whether the content of a file still has to move into a safer pool. Errors as Stat.
 struct GetFollowing {
   std::string path;
   using Reply = Following;
   const char* invalid() const { return bad_path(path); }
-  DFS_NUMBERED_MESSAGE(GetFollowing, 1101, path)
+  DFS_NUMBERED_MESSAGE(GetFollowing, 597, path)
 };
 
 }  // namespace dfs

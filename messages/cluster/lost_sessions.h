@@ -25,7 +25,7 @@ struct EndLostSessions {
   const char* invalid() const {
     return sessions.size() > kRescueBatchMax ? "more than 256 sessions" : nullptr;
   }
-  DFS_NUMBERED_MESSAGE(EndLostSessions, 1144, sessions)
+  DFS_NUMBERED_MESSAGE(EndLostSessions, 595, sessions)
 };
 
 }  // namespace dfs

@@ -25,7 +25,7 @@ struct ForkFound {
   Milestone common = {};   // the last that both tables have; empty: none of these
   Milestone next = {};     // behind it, in the table of the leader
   int64_t created_ms = 0;  // of the cluster; a rebuild begins another one
-  DFS_NUMBERED_MESSAGE(ForkFound, 1100, common, next, created_ms)
+  DFS_NUMBERED_MESSAGE(ForkFound, 584, common, next, created_ms)
 };
 // Finds where two timelines have parted.
 struct FindFork {
@@ -34,7 +34,7 @@ struct FindFork {
   const char* invalid() const {
     return milestones.size() > kRescueBatchMax ? "more than 256 milestones" : nullptr;
   }
-  DFS_NUMBERED_MESSAGE(FindFork, 1104, milestones)
+  DFS_NUMBERED_MESSAGE(FindFork, 585, milestones)
 };
 
 // One content of one file. It is equal in two tables only if both have it from the same change.
@@ -55,7 +55,7 @@ struct RescueCompared {
   std::vector<ObjectId> foreign = {};    // these numbers mean other bytes here, or will
   std::vector<Blob> grants = {};         // to read each object; the pass for the number 0
   std::string directory = {};            // that takes the files
-  DFS_NUMBERED_MESSAGE(RescueCompared, 1108, has_until, foreign, grants, directory)
+  DFS_NUMBERED_MESSAGE(RescueCompared, 586, has_until, foreign, grants, directory)
 };
 // Asks what the living cluster has of these files and objects of a lost table.
 struct CompareRescue {
@@ -67,12 +67,12 @@ struct CompareRescue {
     const size_t longest = std::max({files.size(), objects.size(), grants.size()});
     return longest > kRescueBatchMax ? "a list has more than 256 entries" : nullptr;
   }
-  DFS_NUMBERED_MESSAGE(CompareRescue, 1112, files, objects, grants)
+  DFS_NUMBERED_MESSAGE(CompareRescue, 587, files, objects, grants)
 };
 
 // The sender has done what was asked.
 struct RescueNoted {
-  DFS_NUMBERED_MESSAGE(RescueNoted, 1116)
+  DFS_NUMBERED_MESSAGE(RescueNoted, 588)
 };
 
 // A file as the lost table has it.
@@ -113,7 +113,7 @@ struct CommitRescue {
     if (file.path == "/") return "the file has no name";
     return uploads.empty() ? nullptr : uploads.front().layout.invalid();
   }
-  DFS_NUMBERED_MESSAGE(CommitRescue, 1120, rescue, file, from, until, uploads, file_offset, length,
+  DFS_NUMBERED_MESSAGE(CommitRescue, 589, rescue, file, from, until, uploads, file_offset, length,
                        object_offset, gives_up)
 };
 
@@ -134,7 +134,7 @@ struct NoteRescue {
   const char* invalid() const {
     return missed_paths.size() > kMissedNamesMax ? "more than 16 paths" : nullptr;
   }
-  DFS_NUMBERED_MESSAGE(NoteRescue, 1124, rescue, head, why, is_former, trouble, has_ended, missed,
+  DFS_NUMBERED_MESSAGE(NoteRescue, 590, rescue, head, why, is_former, trouble, has_ended, missed,
                        missed_paths, next_object, next_tickets)
 };
 
@@ -151,7 +151,7 @@ struct LeaveTimeline {
   const char* invalid() const {
     return objects.size() > kRescueBatchMax ? "more than 256 objects" : nullptr;
   }
-  DFS_NUMBERED_MESSAGE(LeaveTimeline, 1128, head, objects, is_last, foreign_below)
+  DFS_NUMBERED_MESSAGE(LeaveTimeline, 591, head, objects, is_last, foreign_below)
 };
 
 // The leader calls the broker of a server whose node is down. A head from the past may lead there.
@@ -161,13 +161,13 @@ struct CallHead {
   const char* invalid() const {
     return brokers.size() > kRescueBatchMax ? "more than 256 brokers" : mark.invalid();
   }
-  DFS_NUMBERED_MESSAGE(CallHead, 1132, mark, brokers)
+  DFS_NUMBERED_MESSAGE(CallHead, 592, mark, brokers)
 };
 
 struct HeadRetired {
   bool rescues = false;  // ask again
   bool keeps = false;    // it has a table with files that it could not rescue
-  DFS_NUMBERED_MESSAGE(HeadRetired, 1136, rescues, keeps)
+  DFS_NUMBERED_MESSAGE(HeadRetired, 593, rescues, keeps)
 };
 // A server tells its head that the cluster has removed it, before it deletes the head's data.
 struct RetireHead {
@@ -177,7 +177,7 @@ struct RetireHead {
   const char* invalid() const {
     return brokers.size() > kRescueBatchMax ? "more than 256 brokers" : nullptr;
   }
-  DFS_NUMBERED_MESSAGE(RetireHead, 1140, incarnation, brokers)
+  DFS_NUMBERED_MESSAGE(RetireHead, 594, incarnation, brokers)
 };
 
 }  // namespace dfs

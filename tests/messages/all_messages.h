@@ -4,6 +4,7 @@
 
 #include "actors/accounts/machine/factor_machine.h"
 #include "actors/accounts/machine/health_machine.h"
+#include "actors/accounts/machine/lost_sessions.h"
 #include "actors/accounts/machine/policy_machine.h"
 #include "actors/accounts/machine/role_stamps.h"
 #include "actors/accounts/machine/settings_machine.h"
@@ -15,6 +16,7 @@
 #include "actors/monitor/rows/machine_rows.h"
 #include "actors/monitor/rows/move_rows.h"
 #include "actors/monitor/rows/probe_entry.h"
+#include "actors/monitor/rows/safety_rows.h"
 #include "actors/monitor/rows/sealing_row.h"
 #include "actors/monitor/rows/tally_rows.h"
 #include "actors/monitor/vault/commands.h"
