@@ -227,6 +227,11 @@ inline void give_special_values(WriteArchive& request) {
 inline void give_special_values(DropArchive& request) {
   request.names = {"0-1-2-1.log"};
 }
+inline void give_special_values(CommitRescue& request) {
+  request.file.type = FileType::link;
+  request.file.xattrs.at(0).name = "user.colour";
+  request.uploads.at(0).layout = {8194, kBlockBytesMin, {1}};
+}
 inline void give_special_values(SessionList& list) {
   list.sessions.at(0).access_key = "backup-key";
   list.sessions.at(0).gateway = true;

@@ -235,7 +235,7 @@ TEST_SUITE("replica") {
     CHECK(group.ask("other") == "other is number 0");
     CHECK(group.run_until([&] { return group.equal(); }));
     CHECK(group.at(1).entries() == Names{"other"});
-    CHECK(group.at(1).lost_entries() == std::vector{Names{"precious"}});
+    CHECK(group.at(1).lost_entries() == std::vector<Names>(1, Names{"precious"}));
   }
 }
 

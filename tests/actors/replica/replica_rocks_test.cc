@@ -79,7 +79,11 @@ void run(RealHead& one, RealHead& two, Duration duration) {
 TEST_SUITE("replica") {
   TEST_CASE("an empty head gets real files by snapshot, and both survive being killed") {
     TempDirectory first, second;
-    size_t count = 0;
+    const auto count_rows = [](Table& table) {  // each term adds a milestone
+      return std::ranges::count_if(
+          rows(table), [](const auto& row) { return !row.first.starts_with(kMilestoneKey); });
+    };
+    ptrdiff_t count = 0;
     {
       RealHead one(first.path(), 1);
       for (int i = 0; i < 300; ++i) {
@@ -95,7 +99,7 @@ TEST_SUITE("replica") {
       CHECK(two.replica->core()->log().first() > 1);
       CHECK(two.replica->state_hash() == one.replica->state_hash());
       CHECK(rows(*two.table) == rows(*one.table));
-      count = rows(*two.table).size();
+      count = count_rows(*two.table);
     }
     RealHead one(first.path(), 1);
     RealHead two(second.path(), 2);
@@ -103,7 +107,7 @@ TEST_SUITE("replica") {
     REQUIRE((one.replica->leading() || two.replica->leading()));
     CHECK(two.replica->applied() == one.replica->applied());
     CHECK(rows(*two.table) == rows(*one.table));
-    CHECK(rows(*two.table).size() == count);
+    CHECK(count_rows(*two.table) == count);
     CHECK(std::filesystem::is_empty(second.path() + "/log/snapshots"));
   }
 }

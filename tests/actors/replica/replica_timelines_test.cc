@@ -145,7 +145,7 @@ TEST_SUITE("replica") {
       }
       group.pass = nullptr;
       REQUIRE(group.gives_up(1));
-      CHECK(group.at(1).lost_entries() == std::vector{acknowledged});
+      CHECK(group.at(1).lost_entries() == std::vector<Names>(1, acknowledged));
       CHECK(group.ask("b") == "b is number 2");
       CHECK(group.run_until([&] { return group.has_same_rows(); }));
       CHECK(group.at(1).entries() == Names{"first", "a", "b"});
