@@ -1,6 +1,5 @@
 #include "actors/monitor/health/finding_texts.h"
 
-#include "messages/cluster/vault_kit.h"
 #include "messages/findings.h"
 
 namespace dfs {
@@ -118,7 +117,7 @@ std::span<const FindingKind> finding_kinds() {
        "check the provider of the vault, its access key and the network", "dfsctl vault status"},
       {"vault-in-doubt", kProblem, cluster, "a restore from the vault may fail", "$",
        "follow the advice in the status of the vault", "dfsctl vault status"},
-      {kKitOutdated, kProblem, cluster, "a restore with the saved kit may fail", "$",
+      {"kit-outdated", kProblem, cluster, "a restore with the saved kit may fail", "$",
        "keep the new kit in another building", "dfsctl vault status"},
       {"vault-damaged", kWarning, cluster, "the vault cannot bring back all that it once had", "$",
        "find out what has changed the bucket", "dfsctl vault check"},
