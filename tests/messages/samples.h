@@ -230,7 +230,7 @@ inline void give_special_values(DropArchive& request) {
 inline void give_special_values(CommitRescue& request) {
   request.file.type = FileType::link;
   request.file.xattrs.at(0).name = "user.colour";
-  request.uploads.at(0).layout = {8194, kBlockBytesMin, {1}};
+  request.uploads.at(0).layout = {8194, kBlockBytesMin, {1}, {}};
 }
 inline void give_special_values(SessionList& list) {
   list.sessions.at(0).access_key = "backup-key";
