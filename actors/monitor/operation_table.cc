@@ -369,7 +369,8 @@ constexpr OperationRow kRows[] = {
     // The rescue of a lost table.
     question<FindFork, rescue::find_fork>(Access::heads, kSparesLeases),
     question<CompareRescue, &RescueRequests::compare>(Access::heads, kSparesLeases),
-    change<CommitRescue, rescue::commit_rescue, kSafeDefaultsLevel>(Access::heads, kLeavesDirectories),
+    change<CommitRescue, rescue::commit_rescue, kSafeDefaultsLevel>(Access::heads,
+                                                                    kLeavesDirectories),
     change<NoteRescue, rescue::note_rescue, kSafeDefaultsLevel>(Access::heads, kLeavesDirectories),
     change<EndLostSessions>(Access::heads),
     change<CallHead>(Access::heads, kAnyHead | kWhileRebuilding),

@@ -53,6 +53,8 @@ export const event_messages = {
   event_disk_ok: ["A disk has room again", "一块磁盘重新有了空间"],
   event_files_given_up: ["The loss of {files} files was accepted", "已接受 {files} 个文件的丢失"],
   event_files_rebuilt: ["{files} files were recovered from the nodes", "已从节点恢复 {files} 个文件"],
+  event_files_rescued: ["Head {head} has rescued {files} files from its former table",
+    "主节点 {head} 已从其旧表中救回 {files} 个文件"],
   event_head_keys_changed: ["Head {head} takes step {round} of 3 towards a new key of the cluster",
     "主节点 {head} 正在执行更换集群密钥的第 {round} 步（共 3 步）"],
   event_sealing_key_changed: ["The heads use a new sealing key", "主节点已启用新的封存密钥"],

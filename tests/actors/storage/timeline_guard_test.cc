@@ -6,15 +6,16 @@ namespace dfs::storage {
 
 TEST_CASE("timeline guard: a node of an only voter keeps out of a later cluster for a while") {
   using namespace std::chrono_literals;
-  const HeadsMark alone{.reign = 5, .last_voter = 1, .only_voter = 1, .next_voter = 2};
-  const HeadsMark later{.reign = 9, .last_voter = 3};
-  const HeadsMark rescue{.only_voter = 1, .lost = true};
+  const HeadsMark alone{
+      .cluster = "", .reign = 5, .last_voter = 1, .only_voter = 1, .next_voter = 2};
+  const HeadsMark later{.cluster = "", .reign = 9, .last_voter = 3};
+  const HeadsMark rescue{.cluster = "", .only_voter = 1, .lost = true};
   const Instant begin = Instant() + 1h;
   TimelineGuard guard;
   REQUIRE(guard.admits(alone, alone, begin));
 
   SUBCASE("not when that head has got further voters itself") {
-    CHECK(guard.admits({.reign = alone.reign, .last_voter = 3}, alone, begin));
+    CHECK(guard.admits({.cluster = "", .reign = alone.reign, .last_voter = 3}, alone, begin));
   }
   SUBCASE("until that head is silent") {
     CHECK_FALSE(guard.admits(later, alone, begin + 1s));
