@@ -38,7 +38,7 @@ Result<void> add_range(const Table::LaterScan& scan, TableDigest& digest) {
 // ---- each member
 
 void TableComparison::begin() {
-  waits_until_ = seat_.now() + 2 * tools_.settings.election_max;
+  waits_until_ = seat_.now() + tools_.settings.election_max * 3 / 2;
   tell_health();
 }
 

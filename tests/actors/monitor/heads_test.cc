@@ -421,7 +421,8 @@ TEST_CASE("events come once and in order, whoever leads and however often it cha
   CHECK(std::set<std::string>(terms.begin(), terms.end()).size() == terms.size());
   // Any head tells the same.
   TestHead& follower = heads.follower();
-  REQUIRE(heads.run_until([&] { return follower.monitor->replica().applied() >= last; }));
+  const Replica& own = follower.monitor->replica();  // after a start, its table is compared first
+  REQUIRE(heads.run_until([&] { return own.applied() >= last && own.staleness(); }));
   const auto again = heads.ask(follower, ReadEvents{0, kEventsMax, "", true});
   REQUIRE_MESSAGE(again.ok(), again.error().describe());
   REQUIRE(again->events.size() == events.size());
