@@ -67,11 +67,16 @@ Done expect_no_work(Client& client) {
   co_return Error{Code::busy, "the packer has work: " + to_json(packing)};
 }
 
+// The trouble of these lists all nodes with their states.
+bool writes_like_users(const TaskView& task) {
+  return task.kind == "move" || task.kind == "pack";
+}
+
 bool copies_without_room(const TaskView& task) {
   const auto says = [&task](const char* text) {
     return task.trouble.find(text) != task.trouble.npos;
   };
-  if (task.kind == "move") return says(" is full") || says(" lacks space");
+  if (writes_like_users(task)) return says(" is full") || says(" lacks space");
   return (task.kind == "rebalance" || task.kind == "repair") && says(" lacks room");
 }
 
@@ -93,10 +98,10 @@ bool has_full_disk(const Stage& stage, Process& node) {
   return false;
 }
 
-// The trouble of a move lists all nodes with their states.
 bool blames(const TaskView& task, Process& node) {
   if (!node.running()) return false;
-  const std::string state = task.kind == "move" ? " at " + node.settings().listen + " is full" : "";
+  const std::string state =
+      writes_like_users(task) ? " at " + node.settings().listen + " is full" : "";
   return task.trouble.find(node.bus().address() + state) != task.trouble.npos;
 }
 
@@ -216,8 +221,8 @@ Done thin_out_full_cluster(Stage& stage) {
   co_return DFS_AWAIT(forget_all_history(stage));
 }
 
-// The files of the users can fill a node without the ballast. Then a move, a rebalance or a
-// repair rightly waits.
+// The files of the users can fill a node without the ballast. Then a move, a first pack, a
+// rebalance or a repair rightly waits.
 bool await_end_of_jobs(Stage& stage) {
   const Result<void> ended = stage.await(await_no_work(stage));
   if (ended) return stage.findings.good();
