@@ -22,6 +22,11 @@ struct ToldKeys {
 // Call it before the request is served, with an open replica. False: the request is for another
 // cluster, and has been refused.
 bool tell_of_heads(Bus& bus, const Replica& replica, const std::string& cluster,
-                   const ToldKeys& keys, const Envelope& request);
+                   uint64_t incarnation, const ToldKeys& keys, const Envelope& request);
+
+// Whether this head is the only voter, and the sender has heard of heads that it never had. Then it
+// has returned to the past. The word of a client proves that only for this client.
+bool knows_later_heads(const Replica& replica, const std::string& cluster, uint64_t incarnation,
+                       const Header& request);
 
 }  // namespace dfs

@@ -363,6 +363,20 @@ void Monitor::State::stop(std::function<void()> stopped) {
   replica.close(one_less);
 }
 
+// False: the request is refused. A head from the past must not make its sender forget the others.
+bool Monitor::State::compare_heads(const Envelope& envelope) {
+  const Header& header = envelope.header;
+  const bool is_past = settings.archive.tells_nodes && cluster().recovery() == Recovery::none &&
+                       knows_later_heads(replica, identity.cluster, guard.incarnation(), header);
+  if (!is_past)
+    return tell_of_heads(bus, replica, identity.cluster, guard.incarnation(), told_keys, envelope);
+  if (header.request == 0 || RescueRequests::tells_fate(header.type)) return true;
+  refuse(envelope, {Code::unavailable,
+                    "this head has returned to the time when it was the only one; start the other "
+                    "heads, or restore the heads if those are lost"});
+  return false;
+}
+
 void Monitor::State::receive(Envelope& envelope) {
   const Type type = envelope.header.type;
   if (is_between_members(type)) {
@@ -379,7 +393,7 @@ void Monitor::State::receive(Envelope& envelope) {
     return;
   }
   if (head_start.restorer() != nullptr && !begun) return head_start.restorer()->receive(envelope);
-  if (opened && !tell_of_heads(bus, replica, identity.cluster, told_keys, envelope)) return;
+  if (opened && !compare_heads(envelope)) return;
   if (!RescueRequests::tells_fate(type) && !guard.is_of_own_incarnation(envelope)) return;
   if (lock && Lock::is_addressed(envelope)) {
     if (live_settings.holds_back(envelope)) return;

@@ -50,6 +50,7 @@ struct Monitor::State : Service {
   void stop(std::function<void()> stopped);
 
   void receive(Envelope& envelope);
+  bool compare_heads(const Envelope& envelope);
   void applied(const MonitorMachine::Change& change);
   Result<void> check_gateway_key(const std::string& key);
   Result<ClusterStatus> own_status();

@@ -122,12 +122,15 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
 
     shutil.rmtree(first.data)
     os.rename(t.path("old"), first.data)
-    farm.network.part(["a"], ["client", "b", "c"])
+    farm.network.part(["a"], ["b", "c"])
     first.start()
     first.ctl(*ann, "login", "ann", "--password-file", password)
     files = {"large": make_bytes(3 * MIB, 2), "small": b"small", "packed": make_bytes(20_000, 3)}
     for name, content in files.items():
         first.ctl(*ann, "put", first.file(name, content), f"/work/{name}")
+    farm.network.part(["client"], ["b", "c"])
+    refusal = client.begin("dfsctl", "--timeout", "3s", "stat", "/work/small")
+    check(refusal.wait() != 0 and "the only one" in refusal.err, f"it knows more: {refusal.err}")
     eve = add_user(first, "eve")
     first.ctl(*eve, "ls", "/work")
     farm.network.heal()
