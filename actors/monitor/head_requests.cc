@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "messages/agents.h"
+
 namespace dfs {
 
 namespace {
@@ -27,10 +29,11 @@ Result<void> HeadRequests::check_not_removed(const std::string& uuid) {
   auto removed = rows.get<RemovedHeadRow>(keys::removed_head(uuid));
   if (!removed) return removed.error();
   if (!*removed) return {};
-  return {Code::denied,
-          "this was head " + std::to_string((*removed)->head) +
-              ", which was removed; to use the machine again, empty its directory and "
-              "join anew"};
+  return Error{Code::denied,
+               "this was head " + std::to_string((*removed)->head) +
+                   ", which was removed; to use the machine again, empty its directory and "
+                   "join anew",
+               {{"reason", kNodeRemoved}}};
 }
 
 void HeadRequests::on(const Envelope& envelope, const AddHead& request) {

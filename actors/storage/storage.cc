@@ -412,7 +412,19 @@ struct Storage::State {
     (void)bus.reply(reply_to(request, Pong{ping.nonce, bus.address()}));
   }
 
+  // An only voter from the past may have answered the Join. The cluster would then not know of this
+  // start, and would take the blocks of this node for complete.
+  void hear_mark(const Envelope& envelope) {
+    archive.observe(envelope);
+    if (joined_by.empty() || membership.is_joining() || archive.is_held()) return;
+    const Result<HeadsMark> mark = reply_as<HeadsMark>(envelope);
+    if (!mark || mark->only_voter != 0 || mark->reign != archive.mark().reign) return;
+    if (std::exchange(joined_by, {}) != envelope.header.from)
+      membership.join_again("another head leads than that which let this node in", false);
+  }
+
   void receive(Envelope& envelope) {
+    if (envelope.header.type == Type::JoinReply) joined_by = envelope.header.from;
     if (calls.receive(envelope) || envelope.header.type == Type::Pong) return;
     if (!is_open) return refuse(envelope, {Code::unavailable, "this node is starting", {}, 100});
     if (const std::string& to = envelope.header.to; is_another_node(to)) {
@@ -502,6 +514,7 @@ struct Storage::State {
                   [this] { return neighbours_of(membership.map(), membership.identity().node); }};
   const Instant started = bus.now();
   bool is_open = false;
+  std::string joined_by;  // a head, until a leader with other voters is heard
   bool is_stopping = false;
   Bus::TimerId stop_timer = 0;
   TaskScope duty;  // last: its flow uses the above
@@ -526,7 +539,7 @@ void Storage::receive(Envelope envelope) {
 
 void Storage::observe(const std::string& topic, Envelope envelope) {
   if (topic == kTicketsTopic) return state_->grant_checker.observe(envelope);
-  if (topic == kHeadsMarkTopic) return state_->archive.observe(envelope);
+  if (topic == kHeadsMarkTopic) return state_->hear_mark(envelope);
   state_->membership.observe(topic, envelope);
 }
 

@@ -70,8 +70,7 @@ void Archiving::call_absent_servers() {
     if (node.state == NodeState::up || !world_.cluster.may_be_head(node.node)) continue;
     const std::string broker =
         server::broker_beside(node.endpoint.substr(0, node.endpoint.find('#')));
-    if (broker.empty() || std::ranges::contains(call.brokers, broker)) continue;
-    (void)world_.bus.send(broker, envelope_of(call, "monitor-replica"));
+    if (!broker.empty()) (void)world_.bus.send(broker, envelope_of(call, "monitor-replica"));
   }
 }
 

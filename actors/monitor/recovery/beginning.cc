@@ -3,6 +3,8 @@
 #include <cstdio>
 #include <map>
 
+#include "messages/agents.h"
+
 namespace dfs {
 
 namespace {
@@ -235,6 +237,8 @@ Task<Result<bool>> HeadStart::join(Beginning unfinished) {
       DFS_AWAIT(world_.calls.ask<AddHead>("monitor", request, std::move(options)));
   if (!answer) {
     Error error = answer.error();
+    // It never had a number, so it has forgotten no vote.
+    if (again && error.has_reason(kNodeRemoved)) co_return DFS_AWAIT(join(Beginning()));
     error.text = "this head could not join: " + error.text;
     if (error.code == Code::timeout) error.code = Code::unavailable;
     co_return error;

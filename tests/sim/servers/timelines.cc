@@ -114,7 +114,8 @@ Result<void> check_is_told(Site& site, bool lasts) {
   DFS_CHECK(site.settle());
   const Result<void> told = site.within(lasts ? 30s : 0s, "the finding of a changed row",
                                         [&] { return site.mute("table-differed"); });
-  (void)site.mute("files-rescued");  // the head may have made other files from that row
+  (void)site.mute("files-rescued");             // the head may have made other files from that row
+  if (!lasts) (void)site.mute("rescue-fails");  // its table may be unreadable without that row
   site.findings.tally["a changed row is told"] += told.ok();
   return lasts ? told : Result<void>();
 }
