@@ -9,10 +9,7 @@ namespace dfs {
 void RescueRequests::on(const Envelope&, const CallHead& call) {
   if (!guard_.is_left_behind_by(call.mark)) return;
   rescuer_.learn_brokers(call.brokers);
-  const auto is_known = [this](const std::string& broker) {
-    return std::ranges::contains(head_.settings.other_brokers, broker);
-  };
-  if (std::ranges::all_of(call.brokers, is_known) || !head_.settings.server.found_heads) return;
+  if (!head_.settings.server.found_heads) return;
   if (!rescuer_.is_busy() || rescuer_.is_stuck()) head_.settings.server.found_heads(call.brokers);
 }
 

@@ -319,6 +319,13 @@ void Life::find_heads(const std::vector<std::string>& brokers) {
   anew_when_saved_ = "this server has found a head at " + brokers.front();
 }
 
+void Life::hear_call(const std::vector<std::string>& brokers) {
+  const auto is_known = [this](const std::string& each) {
+    return std::ranges::contains(state().card.brokers, each);
+  };
+  if (!std::ranges::all_of(brokers, is_known)) find_heads(brokers);
+}
+
 // ---- the end
 
 // The cluster may need the head, also to make the invitation that brings the node back.

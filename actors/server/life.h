@@ -79,6 +79,7 @@ class Life {
   // A machine wants to join, and reaches this server only there.
   void hear_reached_at(const OwnPlace& place);
   void find_heads(const std::vector<std::string>& brokers);
+  void hear_call(const std::vector<std::string>& brokers);  // see CallHead
   // After this, next() gives only steps that change files.
   void roles_have_stopped();
 

@@ -79,7 +79,7 @@ DaemonOptions ServerProcess::options_with(const ClusterCard& card) const {
 
 ServerHooks ServerProcess::hooks() {
   const auto found_heads = [this](const std::vector<std::string>& brokers) {
-    report([brokers](server::Life& life) { life.find_heads(brokers); });
+    report([brokers](server::Life& life) { life.hear_call(brokers); });
   };
   if (!plan_.follows_network) return {.found_heads = found_heads};
   const auto reached_at = [this](const std::string& broker) {

@@ -95,6 +95,17 @@ def add_user(host, name):
     return flags
 
 
+def grow_after_snapshot(client, first, others):
+    """The first server is off afterwards. The folder `old` has its data from the time alone."""
+    first.stop()
+    subprocess.run(["cp", "-a", "--sparse=always", first.data, first.t.path("old")], check=True)
+    first.start()
+    for server in others:
+        server.start("--join", client.invite())
+    client.wait_healthy(3, 1 + len(others))
+    first.stop()
+
+
 def codes_of_findings(host):
     return {finding["code"] for finding in (host.status() or {}).get("findings", [])}
 
@@ -110,13 +121,7 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     ann, bob = add_user(client, "ann"), add_user(client, "bob")
     client.ctl("mkdir", "/work")
     client.ctl("chmod", "777", "/work")
-    first.stop()
-    subprocess.run(["cp", "-a", "--sparse=always", first.data, t.path("old")], check=True)
-    first.start()
-    for server in others:
-        server.start("--join", client.invite())
-    client.wait_healthy(3, 3)
-    first.stop()
+    grow_after_snapshot(client, first, others)
     later = make_bytes(3 * MIB, 1)
     client.ctl("--timeout", "60s", "put", client.file("later", later), "/work/large")
 
@@ -147,6 +152,28 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     check_equal(client.ctl(*ann, "cat", "/lost+found/ann/work/small").out, "small", "for its owner")
     refusal = client.ctl(*bob, "cat", "/lost+found/ann/work/small", wanted=DENIED).err
     check("/lost+found/ann" in refusal and "denied" in refusal, refusal)
+
+
+@test
+@mostly_waits
+def a_first_server_from_a_snapshot_brings_its_files_although_its_head_was_replaced(t):
+    farm = Farm(t, "client", "a", "b", "c", "d")
+    client, first, *others = farm.hosts
+    client.connect(welcome_of(first.start().out))
+    grow_after_snapshot(client, first, others)
+    client.ctl("--timeout", "60s", "settings", "set", "replace-head-after", "15s")
+    wait_until(lambda: first.address not in client.heads(), "the spare is a head", 120)
+    shutil.rmtree(first.data)
+    os.rename(t.path("old"), first.data)
+    farm.network.part(["a"], ["client", "b", "c", "d"])
+    first.start()
+    content = make_bytes(MIB, 1)
+    first.ctl("put", first.file("file", content), "/file")
+    farm.network.heal()
+    wait_for_rescue(client, {"admin/file": content})
+    first.says("no head any more")
+    wait_until(lambda: client.begin("dfsctl", "fsck").wait() == 0, "its node serves again", 120)
+    client.wait_healthy(3, 4)
 
 
 @test

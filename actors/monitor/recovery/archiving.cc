@@ -70,7 +70,9 @@ void Archiving::call_absent_servers() {
     if (node.state == NodeState::up || !world_.cluster.may_be_head(node.node)) continue;
     const std::string broker =
         server::broker_beside(node.endpoint.substr(0, node.endpoint.find('#')));
-    if (!broker.empty()) (void)world_.bus.send(broker, envelope_of(call, "monitor-replica"));
+    if (broker.empty()) continue;
+    (void)world_.bus.send(server::port_beside(broker, server::kLogPort),
+                          envelope_of(call, "monitor-replica"));
   }
 }
 

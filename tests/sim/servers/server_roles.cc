@@ -169,7 +169,7 @@ ServerRoles::Done ServerRoles::start_head(ClusterCard card, bool founds) {
   settings.refused_as_clone = settings.failed;
   settings.server.found_heads = [this](const std::vector<std::string>& found) {
     report([found](server::Server& actor) {
-      actor.tell([&](server::Life& life) { life.find_heads(found); });
+      actor.tell([&](server::Life& life) { life.hear_call(found); });
     });
   };
   std::vector<std::string> brokers(1, plan_.broker);
