@@ -110,8 +110,8 @@ dfs_library(dfs_everything_simulation
   everything/user.cc
   everything/vault_drill.cc
   everything/vault_ordeal.cc
+  everything/restore_ordeal.cc
   vault/point_needs.cc
-  vault/restore_ordeal.cc
   vault/vault_watch.cc)
 target_link_libraries(dfs_everything_simulation PUBLIC dfs_sim_bucket dfs_simulation)
 

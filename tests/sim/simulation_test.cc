@@ -3,6 +3,8 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
+
 #include "tests/histories.h"
 #include "tests/sim/archive/simulation.h"
 #include "tests/sim/servers/simulation.h"
@@ -131,9 +133,31 @@ TEST_SUITE("sim") {
   }
 
   TEST_CASE("seeds that found a fault of whole servers find none any more") {
+    const auto check = [](uint64_t seed) {
+      CAPTURE(seed);
+      const Findings findings = servers::simulate(servers::draw_scenario(seed)).findings;
+      for (const std::string& fault : findings.faults) FAIL_CHECK(fault);
+      CHECK(findings.files_checked > 0);
+    };
     // Connections broke during the check after a restore, and sound files counted as missing.
-    const Findings findings = servers::simulate(servers::draw_scenario(61505975000829)).findings;
-    for (const std::string& fault : findings.faults) FAIL_CHECK(fault);
-    CHECK(findings.files_checked > 0);
+    check(61505975000829);
+    check(63);   // the table of a former head was never flushed, so it rescued nothing
+    check(122);  // a server from the past never learned where the heads are
+    check(163);  // a head that was about to join kept a removed uuid
+    check(295);  // a node had joined only a head from the past, and counted as complete
+  }
+
+  TEST_CASE("whole servers lose timelines, and keep their files") {
+    std::set<std::string> unseen = {"files are rescued", "a changed row is told",
+                                    "answers are refused"};
+    for (uint64_t seed = 1; seed <= 40 && !unseen.empty(); ++seed) {
+      CAPTURE(seed);
+      const Findings findings = servers::simulate(servers::draw_scenario(seed)).findings;
+      for (const std::string& fault : findings.faults) FAIL_CHECK(fault);
+      for (const auto& [name, times] : findings.tally) {
+        if (times > 0) unseen.erase(name);
+      }
+    }
+    for (const std::string& name : unseen) FAIL_CHECK("it never happened: " << name);
   }
 }

@@ -334,7 +334,7 @@ def an_encrypted_volume_is_cloned_with_its_holes_and_encrypts_a_plain_source(t):
         write_bytes(driver.publish(plain, "c") + "/file", b"plain")
         copy = driver.create("copy", volume_content_source={"volume": {"volume_id": plain}}, **safe)
         check(driver.cluster.ctl("--json", "stat", f"{copy}/file").report["encrypted"], "plain")
-        check_equal(driver.cluster.get_bytes(f"{copy}/file"), b"plain", "the content")
+        check_equal(driver.cluster.ctl("cat", f"{copy}/file").out, "plain", "the content")
         check_equal(driver.cluster.names_in("/kubernetes"), ["clone", "copy", "first", "plain"],
                     "volumes")
         check_equal(driver.controller.call("ListSnapshots"), {}, "snapshots")

@@ -14,6 +14,7 @@
 #include "tests/sim/everything/persons_drill.h"
 #include "tests/sim/everything/place_watch.h"
 #include "tests/sim/everything/rebuild_drill.h"
+#include "tests/sim/everything/restore_ordeal.h"
 #include "tests/sim/everything/safety_watch.h"
 #include "tests/sim/everything/set_up.h"
 #include "tests/sim/everything/thief.h"
@@ -21,7 +22,6 @@
 #include "tests/sim/mounts/audit.h"
 #include "tests/sim/nemesis.h"
 #include "tests/sim/vault/operator_kit.h"
-#include "tests/sim/vault/restore_ordeal.h"
 
 namespace dfs::sim::everything {
 

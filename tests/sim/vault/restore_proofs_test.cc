@@ -13,9 +13,9 @@
 #include "tests/shrinking.h"
 #include "tests/sim/everything/door.h"
 #include "tests/sim/everything/folder_drill.h"
+#include "tests/sim/everything/restore_ordeal.h"
 #include "tests/sim/everything/vault_rig.h"
 #include "tests/sim/mounts/audit.h"
-#include "tests/sim/vault/restore_ordeal.h"
 
 namespace dfs::sim::everything {
 

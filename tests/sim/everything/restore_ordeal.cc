@@ -1,4 +1,4 @@
-#include "tests/sim/vault/restore_ordeal.h"
+#include "tests/sim/everything/restore_ordeal.h"
 
 #include "actors/client/ask.h"
 #include "messages/cluster/jobs.h"
