@@ -38,8 +38,13 @@ Result<void> add_range(const Table::LaterScan& scan, TableDigest& digest) {
 // ---- each member
 
 void TableComparison::begin() {
-  waits_until_ = seat_.now() + tools_.settings.election_max * 3 / 2;
+  const Duration patience = tools_.settings.election_max * 3 / 2;
+  waits_until_ = seat_.now() + patience;
   tell_health();
+  if (!waits_for_) return;
+  tools_.jobs.after(patience, [this] {
+    if (seat_.running()) tell_health();
+  });
 }
 
 void TableComparison::tell_health() {

@@ -119,11 +119,11 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     client.connect(welcome_of(first.start().out))
     password = first.file("word", b"a long enough password")
     ann, bob = add_user(client, "ann"), add_user(client, "bob")
-    client.ctl("mkdir", "/work")
-    client.ctl("chmod", "777", "/work")
+    client.ctl("mkdir", "/team")
+    client.ctl("chmod", "777", "/team")
     grow_after_snapshot(client, first, others)
     later = make_bytes(3 * MIB, 1)
-    client.ctl("--timeout", "60s", "put", client.file("later", later), "/work/large")
+    client.ctl("--timeout", "60s", "put", client.file("later", later), "/team/large")
 
     shutil.rmtree(first.data)
     os.rename(t.path("old"), first.data)
@@ -132,25 +132,25 @@ def a_first_server_from_a_snapshot_gets_the_table_anew_and_its_owners_get_their_
     first.ctl(*ann, "login", "ann", "--password-file", password)
     files = {"large": make_bytes(3 * MIB, 2), "small": b"small", "packed": make_bytes(20_000, 3)}
     for name, content in files.items():
-        first.ctl(*ann, "put", first.file(name, content), f"/work/{name}")
+        first.ctl(*ann, "put", first.file(name, content), f"/team/{name}")
     farm.network.part(["client"], ["b", "c"])
-    refusal = client.begin("dfsctl", "--timeout", "3s", "stat", "/work/small")
+    refusal = client.begin("dfsctl", "--timeout", "3s", "stat", "/team/small")
     check(refusal.wait() != 0 and "the only one" in refusal.err, f"it knows more: {refusal.err}")
     eve = add_user(first, "eve")
-    first.ctl(*eve, "ls", "/work")
+    first.ctl(*eve, "ls", "/team")
     farm.network.heal()
 
-    wait_for_rescue(client, {f"ann/work/{name}": content for name, content in files.items()})
+    wait_for_rescue(client, {f"ann/team/{name}": content for name, content in files.items()})
     client.wait_healthy(3, 3)
     check({"table-differed", "files-rescued"} <= codes_of_findings(client), "no findings")
     client.ctl("head", "transfer", "1")
-    check_equal(client.ctl("ls", "/work").out.split(), ["large"], "the names")
-    client.check_file("/work/large", later)
+    check_equal(client.ctl("ls", "/team").out.split(), ["large"], "the names")
+    client.check_file("/team/large", later)
     client.ctl("fsck")
-    check("log" in first.ctl(*eve, "ls", "/work", wanted=DENIED).err, "a user of the lost timeline")
+    check("log" in first.ctl(*eve, "ls", "/team", wanted=DENIED).err, "a user of the lost timeline")
     client.ctl(*ann, "login", "ann", "--password-file", password)
-    check_equal(client.ctl(*ann, "cat", "/lost+found/ann/work/small").out, "small", "for its owner")
-    refusal = client.ctl(*bob, "cat", "/lost+found/ann/work/small", wanted=DENIED).err
+    check_equal(client.ctl(*ann, "cat", "/lost+found/ann/team/small").out, "small", "for its owner")
+    refusal = client.ctl(*bob, "cat", "/lost+found/ann/team/small", wanted=DENIED).err
     check("/lost+found/ann" in refusal and "denied" in refusal, refusal)
 
 

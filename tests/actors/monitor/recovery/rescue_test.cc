@@ -13,9 +13,9 @@ struct TwoTimelines {
   TwoTimelines() {
     for (TestMachine* each : {&living, &lost}) {
       REQUIRE(each->tell(ChangeMembers{{Member{1, "", "", ""}}, 1, kFeatureLevel}).ok());
-      REQUIRE(each->make_dir("/work").ok());
-      REQUIRE(each->give("/work", 0777, 0) == Code::ok);
-      REQUIRE(each->put("/work/old", "old").ok());
+      REQUIRE(each->make_dir("/team").ok());
+      REQUIRE(each->give("/team", 0777, 0) == Code::ok);
+      REQUIRE(each->put("/team/old", "old").ok());
     }
     fork = lost.index;
   }
@@ -48,22 +48,22 @@ using Paths = std::vector<std::string>;
 TEST_SUITE("monitor") {
   TEST_CASE("a rescue brings new content once, and leaves out what has only been renamed") {
     TwoTimelines both;
-    REQUIRE(both.lost.rename("/work/old", "/work/renamed") == Code::ok);
-    REQUIRE(both.lost.put("/work/new", "lost").ok());
-    REQUIRE(both.lost.ask(MakeLink{"/work/link", "new"}).ok());
+    REQUIRE(both.lost.rename("/team/old", "/team/renamed") == Code::ok);
+    REQUIRE(both.lost.put("/team/new", "lost").ok());
+    REQUIRE(both.lost.ask(MakeLink{"/team/link", "new"}).ok());
     // The same inode, size and time.
-    REQUIRE(both.living.remove("/work/old") == Code::ok);
-    REQUIRE(both.living.put("/work/new", "here").ok());
-    CHECK(both.rescue() == Paths{"/work/link", "/work/new"});
+    REQUIRE(both.living.remove("/team/old") == Code::ok);
+    REQUIRE(both.living.put("/team/new", "here").ok());
+    CHECK(both.rescue() == Paths{"/team/link", "/team/new"});
     CHECK(both.rescue().empty());
-    CHECK(both.living.names("/lost+found/uid-0/work") == Paths{"link", "new"});
-    CHECK(both.living.names("/work") == Paths{"new"});
+    CHECK(both.living.names("/lost+found/uid-0/team") == Paths{"link", "new"});
+    CHECK(both.living.names("/team") == Paths{"new"});
   }
 
   TEST_CASE("a rescue finds more files than one page has") {
     TwoTimelines both;
     for (size_t i = 0; i <= 2 * kRescueBatchMax; ++i) {
-      REQUIRE(both.lost.put("/work/" + std::to_string(i), "x").ok());
+      REQUIRE(both.lost.put("/team/" + std::to_string(i), "x").ok());
     }
     CHECK(both.rescue().size() == 2 * kRescueBatchMax + 1);
   }
@@ -72,15 +72,15 @@ TEST_SUITE("monitor") {
     TwoTimelines both;
     both.lost.who = user(1001);
     for (const char* content : {"one", "two"}) {
-      REQUIRE(both.lost.put_given("/work/file", content, 04777, 7).ok());
+      REQUIRE(both.lost.put_given("/team/file", content, 04777, 7).ok());
       REQUIRE(both.rescue().size() == 1);
     }
     both.living.who = user(1001);
-    CHECK(both.living.names("/lost+found/uid-1001/work") == Paths{"file", "file.2"});
-    CHECK(both.living.stat("/lost+found/uid-1001/work/file")->mode == 0700);
+    CHECK(both.living.names("/lost+found/uid-1001/team") == Paths{"file", "file.2"});
+    CHECK(both.living.stat("/lost+found/uid-1001/team/file")->mode == 0700);
     CHECK(both.living.list("/lost+found").code() == Code::denied);
     both.living.who = user(1002);
-    CHECK(both.living.stat("/lost+found/uid-1001/work/file").code() == Code::denied);
+    CHECK(both.living.stat("/lost+found/uid-1001/team/file").code() == Code::denied);
   }
 
   TEST_CASE("a rescued file keeps the extended attributes that give no rights") {
