@@ -30,7 +30,7 @@ Raft::Raft(Settings settings, Start start, Time now)
       log_(start.base, start.base_term, std::move(start.runs), start.last),
       time_ms_(start.time_ms),
       time_(settings_.id, start.time_ms),
-      commit_(start.applied),
+      commit_(std::max(start.applied, start.committed)),
       applied_(start.applied) {
   DFS_ASSERT(settings_.id != 0 && settings_.election_max > settings_.election_min);
   DFS_ASSERT(commit_ >= log_.first() - 1 && commit_ <= log_.last());

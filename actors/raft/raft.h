@@ -77,6 +77,7 @@ struct Start {
   ChangeMembers members;  // as of `applied`
   // Those entries after `applied` that change the members, in order.
   std::vector<std::pair<LogIndex, ChangeMembers>> changes;
+  LogIndex committed = 0;  // it may be known of later entries than `applied`
 };
 
 enum class Role : uint8_t { follower, pre_candidate, candidate, leader };

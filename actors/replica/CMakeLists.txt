@@ -2,6 +2,7 @@ dfs_library(dfs_replica
   applied_state.cc
   apply.cc
   catch_up.cc
+  commit_hint.cc
   comparison.cc
   disk_probe.cc
   divergence.cc

@@ -4,6 +4,8 @@
 #include <memory>
 #include <string>
 
+#include "actors/replica/commit_hint.h"
+
 namespace dfs {
 
 namespace {
@@ -12,7 +14,7 @@ constexpr Duration kLookAtProbe = std::chrono::milliseconds(500);
 constexpr Duration kProbePeriod = std::chrono::seconds(2);
 
 Result<void> write_probe(Disk& disk, const std::string& directory) {
-  DFS_VALUE(const auto file, disk.open(directory + "/probe", {.create = true}));
+  DFS_VALUE(const auto file, disk.open(directory + kProbeFile, {.create = true}));
   DFS_CHECK(file->write_at(0, "\n", 1));
   return file->sync();
 }

@@ -41,14 +41,15 @@ void Divergence::stall(const std::string& why) {
   health_.give_up(why);
 }
 
-// The only voter commits each entry that it stores. A head from before a restore cannot learn any
+// The only voter commits each entry that it stores. A head of another timeline cannot learn any
 // more which of its last entries were committed. So both keep the end of their log.
 void Divergence::set_aside() {
   auto outcome = std::make_shared<Result<void>>();
   tools_.log.run(
       [outcome, &disk = tools_.disk, &table = tools_.table, home = tools_.settings.directory,
        loss = *setting_aside_](LogStore& log) {
-        const bool with_log = loss.was_alone || loss.incarnation != 0;
+        const bool with_log =
+            loss.was_alone || loss.incarnation != 0 || loss.why == kHasOtherEntries;
         *outcome = set_table_aside(disk, table, with_log ? &log : nullptr, home, loss);
         Batch mark;
         mark.put(std::string(kGivenUpKey), loss.why);

@@ -32,14 +32,17 @@ void ReplicaOpening::open(bool founder) {
   const LogStoreSettings log_settings{tools_.settings.directory, tools_.settings.segment_bytes,
                                       tools_.bus.random()};
   auto copy = std::make_shared<std::optional<MembersCopy>>();
+  auto committed = std::make_shared<std::optional<CommittedEntry>>();
   tools_.jobs.run(
-      [store, log_settings, copy, copies = tools_.settings.starts_without_table,
+      [store, log_settings, copy, committed, copies = tools_.settings.starts_without_table,
        &disk = tools_.disk, &table = tools_.table, snapshots = tools_.snapshots] {
         *store = recover(disk, table, log_settings, snapshots);
         if (copies) *copy = read_members_copy(disk, log_settings.directory);
+        *committed = read_commit_hint(disk, log_settings.directory);
       },
-      [this, store, founder, copy] {
+      [this, store, founder, copy, committed] {
         if (!*store) return done_(store->error());
+        committed_ = *committed;
         recovered(std::move(**store), founder, *copy);
       });
 }
@@ -139,6 +142,11 @@ void ReplicaOpening::start_core(std::shared_ptr<LogStore> store) {
   left_off_ms_ = start.time_ms;
   opened_at_ = seat_.now();
   start.applied = applied_.index();
+  const raft::Log log(start.base, start.base_term, start.runs, start.last);
+  if (committed_ && committed_->index <= start.last && committed_->index > start.applied &&
+      log.term_at(committed_->index) == committed_->term) {
+    start.committed = committed_->index;
+  }
   start.members = applied_.members();
   start.changes = store->changes_after(applied_.index());
   seat_.use(std::make_unique<raft::Raft>(std::move(core_settings), std::move(start), seat_.now()));

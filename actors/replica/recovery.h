@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/replica/commit_hint.h"
 #include "actors/replica/table_health.h"
 
 namespace dfs {
@@ -36,6 +37,7 @@ class ReplicaOpening {
   AppliedState& applied_;
   TableHealth& health_;
   const std::function<void(Result<void>)> done_;
+  std::optional<CommittedEntry> committed_;
   raft::Time opened_at_{};
   int64_t left_off_ms_ = 0;
 };

@@ -16,6 +16,7 @@ Replica::State::State(Bus& bus, Disk& disk, Table& table, StateMachine& machine,
     : tools(*this, bus, disk, table, machine, std::move(settings)),
       seat(tools),
       probe(tools, seat),
+      commit_hint(tools, seat),
       guard(tools, seat),
       applied(tools, seat),
       health(tools, seat, applied, installation,
@@ -212,6 +213,7 @@ void Replica::State::pump() {
     changes.tend_members();
   } while (pump_again_);
   if (seat.running()) applier.prepare_next();
+  if (seat.running()) commit_hint.tend();
   pumping_ = false;
   if (seat.running()) set_timer();
   close_when_idle();

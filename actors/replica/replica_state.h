@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/replica/apply.h"
+#include "actors/replica/commit_hint.h"
 #include "actors/replica/disk_probe.h"
 #include "actors/replica/divergence.h"
 #include "actors/replica/install.h"
@@ -40,6 +41,7 @@ struct Replica::State final : ReplicaLoop {
   ReplicaTools tools;
   ReplicaSeat seat;
   ReplicaDiskProbe probe;
+  CommitHint commit_hint;
   VoteGuard guard;
   AppliedState applied;
   Installation installation;

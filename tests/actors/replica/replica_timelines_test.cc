@@ -152,6 +152,29 @@ TEST_SUITE("replica") {
     }
   }
 
+  TEST_CASE("a killed member sets aside what a majority from the past has forgotten") {
+    ComparedGroup group;
+    std::vector<std::pair<std::unique_ptr<SimDisk>, FailingTable>> snapshots;
+    for (const MemberId id : {1, 2, 3}) {
+      snapshots.emplace_back(group.at(id).disk.copy([] { return uint64_t{0}; }),
+                             group.at(id).table);
+    }
+    group.ask("a");
+    group.run(300ms);
+    group.ask("b");
+    for (const MemberId id : {1, 2, 3}) {
+      group.at(id).kill();
+      if (id != 3) group.at(id).disk.return_to(*snapshots[id - 1].first, "/");
+      group.at(id).table = snapshots[id - 1].second;  // no later row has reached the disk
+    }
+    for (const MemberId id : {1, 2}) group.start(id);
+    REQUIRE(group.ask("c") == "c is number 1");
+    group.start(3);
+    REQUIRE(group.gives_up(3));
+    CHECK(group.at(3).lost_entries() == std::vector<Names>{{"first", "a", "b"}});
+    CHECK(group.run_until([&] { return group.has_same_rows(); }));
+  }
+
   TEST_CASE("at most four tables wait for their rescue") {
     ComparedGroup group;
     for (size_t losses = 1; losses <= 5; ++losses) {
