@@ -4,8 +4,10 @@
 
 #include "actors/accounts/machine/rows.h"
 #include "actors/monitor/buckets/key_versions.h"
+#include "actors/monitor/history/former_content.h"
 #include "actors/monitor/retrieval/strangers.h"
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/rows/past_rows.h"
 #include "actors/monitor/tree/former_homes.h"
 #include "actors/replica/section.h"
 #include "messages/doors/access_keys.h"
@@ -50,12 +52,37 @@ Result<std::map<Ino, std::string>> paths_of_buckets(Rows& rows) {
   return paths;
 }
 
+// Nothing if the snapshot lacks the file. An inode knows its name only in a cluster with mounts.
+Result<std::optional<std::string>> path_in_snapshot(
+    Rows& now, const std::pair<const LogIndex, std::string>& snapshot, Ino ino, InodeRow inode) {
+  PastRows then(now.table(), Moment{snapshot.first, 0}, UINT64_MAX - 1);
+  const bool may_be_anywhere = inode.links > 1;
+  std::string path;
+  while (ino != kRootIno && path.size() < kWalkedPathMax) {
+    const auto is_another = [&](std::string_view key, std::string_view value) {
+      const Result<EntryRow> entry = decode<EntryRow>(value);
+      if (entry && entry->ino == ino) inode.name = key.substr(keys::entries(inode.parent).size());
+      return inode.name.empty();
+    };
+    const std::string entries = keys::entries(inode.parent);
+    if (inode.name.empty()) DFS_CHECK(then.scan(entries, after_prefix(entries), is_another));
+    DFS_VALUE(auto directory, then.get<InodeRow>(keys::inode(inode.parent)));
+    if (inode.name.empty() || !directory) return std::optional<std::string>();
+    path.insert(0, "/" + inode.name);
+    ino = inode.parent;
+    inode = std::move(*directory);
+  }
+  return may_be_anywhere || is_within(path, snapshot.second) ? std::optional(path) : std::nullopt;
+}
+
 }  // namespace
 
 Result<std::vector<ChangedFile>> LostWalk::next(Table& table) {
   Rows rows(table);
   std::vector<ChangedFile> found;
-  if (way_.empty()) DFS_CHECK(walk_versions(rows, found));
+  if (way_.empty()) {
+    DFS_CHECK(has_all_versions_ ? walk_snapshots(rows, found) : walk_versions(rows, found));
+  }
   for (size_t step = 0; step < kDirectoriesAtOnce && !way_.empty(); ++step) {
     if (found.size() < kRescueBatchMax) DFS_CHECK(walk_tree(rows, found));
   }
@@ -93,7 +120,8 @@ Result<void> LostWalk::walk_tree(Rows& rows, std::vector<ChangedFile>& found) {
 Result<void> LostWalk::walk_versions(Rows& rows, std::vector<ChangedFile>& found) {
   const std::string prefix(1, keys::kKeyVersion);
   DFS_VALUE(const RawRows versions, rows_after(rows, prefix, version_after_, kRescueBatchMax));
-  has_ended_ = versions.size() < kRescueBatchMax;
+  has_all_versions_ = versions.size() < kRescueBatchMax;
+  if (has_all_versions_) DFS_CHECK(load_snapshots(rows));
   std::map<Ino, std::string> buckets;
   for (const auto& [key, value] : versions) {
     version_after_ = key;
@@ -104,6 +132,43 @@ Result<void> LostWalk::walk_versions(Rows& rows, std::vector<ChangedFile>& found
     }
     DFS_CHECK(consider(rows, buckets[version->bucket] + "/" + version->key, version->ino,
                        std::move(version->file), found));
+  }
+  return {};
+}
+
+Result<void> LostWalk::load_snapshots(Rows& rows) {
+  const std::string prefix(1, keys::kSnapshot);
+  DFS_VALUE(const RawRows all, rows_after(rows, prefix, keys::snapshot(fork_), SIZE_MAX));
+  for (const auto& [key, value] : all) {
+    const Result<SnapshotRow> snapshot = decode<SnapshotRow>(value);
+    if (snapshot && !snapshot->deleted) snapshots_[read_u64(key, 1)] = snapshot->path;
+  }
+  has_ended_ = snapshots_.empty();
+  return {};
+}
+
+// One pass over the former versions costs less than a walk through each snapshot.
+Result<void> LostWalk::walk_snapshots(Rows& rows, std::vector<ChangedFile>& found) {
+  const std::string prefix{keys::kHistory, keys::kInode};
+  DFS_VALUE(const RawRows formers, rows_after(rows, prefix, former_after_, kRescueBatchMax));
+  has_ended_ = formers.size() < kRescueBatchMax;
+  for (const auto& [key, value] : formers) {
+    former_after_ = key;
+    const Result<HistoryRow> former = decode<HistoryRow>(value);
+    Result<InodeRow> version = former ? version_in(*former) : former.error();
+    if (!version || version->last_change() <= fork_ || version->content_forgotten ||
+        version->type == FileType::directory) {
+      continue;
+    }
+    const Ino ino = read_u64(key, prefix.size());
+    const LogIndex ended = read_u64(key, key.size() - sizeof(LogIndex));
+    for (auto at = snapshots_.lower_bound(version->since);
+         at != snapshots_.end() && at->first < ended; ++at) {
+      DFS_VALUE(std::optional<std::string> path, path_in_snapshot(rows, *at, ino, *version));
+      if (!path) continue;
+      DFS_CHECK(consider(rows, std::move(*path), ino, std::move(*version), found));
+      break;
+    }
   }
   return {};
 }

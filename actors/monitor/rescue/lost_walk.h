@@ -1,6 +1,7 @@
 // Finds what a lost table has changed since its fork. It blocks, so it runs on the pool.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,7 @@ struct ChangedFile {
   bool is_broken = false;  // its row cannot be read, so only the path is known
 };
 
-// The files and links of the tree, and then the versions in buckets.
+// The files and links of the tree, then the versions in buckets, and then those in snapshots.
 class LostWalk {
  public:
   explicit LostWalk(LogIndex fork) : fork_(fork) {}
@@ -33,6 +34,8 @@ class LostWalk {
 
   Result<void> walk_tree(Rows& rows, std::vector<ChangedFile>& found);
   Result<void> walk_versions(Rows& rows, std::vector<ChangedFile>& found);
+  Result<void> walk_snapshots(Rows& rows, std::vector<ChangedFile>& found);
+  Result<void> load_snapshots(Rows& rows);
   Result<void> consider(Rows& rows, std::string path, Ino ino, InodeRow inode,
                         std::vector<ChangedFile>& found) const;
 
@@ -40,6 +43,9 @@ class LostWalk {
   std::vector<Directory> way_ = {{kRootIno}};
   std::string path_;  // of the last directory on the way; empty for the root
   std::string version_after_;
+  bool has_all_versions_ = false;
+  std::map<LogIndex, std::string> snapshots_;  // the paths of those since the fork
+  std::string former_after_;
   bool has_ended_ = false;
 };
 

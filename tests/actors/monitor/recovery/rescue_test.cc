@@ -3,6 +3,7 @@
 
 #include "actors/monitor/rescue/lost_walk.h"
 #include "actors/monitor/rescue/operations.h"
+#include "messages/snapshots.h"
 #include "tests/actors/monitor/machine.h"
 
 namespace dfs {
@@ -58,6 +59,22 @@ TEST_SUITE("monitor") {
     CHECK(both.rescue().empty());
     CHECK(both.living.names("/lost+found/uid-0/team") == Paths{"link", "new"});
     CHECK(both.living.names("/team") == Paths{"new"});
+  }
+
+  TEST_CASE("a rescue brings what only a snapshot of the lost timeline keeps") {
+    TwoTimelines both;
+    REQUIRE(both.lost.make_dir("/team/deep").ok());
+    for (const char* path : {"/team/deep/removed", "/team/changed", "/outside"}) {
+      REQUIRE(both.lost.put(path, "first").ok());
+    }
+    REQUIRE(both.lost.ask(CreateSnapshot{"monday", "/team"}).ok());
+    REQUIRE(both.lost.put("/team/changed", "second").ok());
+    REQUIRE(both.lost.put("/team/changed", "third").ok());
+    for (const char* path : {"/team/deep/removed", "/team/old", "/outside"}) {
+      REQUIRE(both.lost.remove(path) == Code::ok);
+    }
+    CHECK(both.rescue() == Paths{"/team/changed", "/team/deep/removed", "/team/changed"});
+    CHECK(both.living.names("/lost+found/uid-0/team") == Paths{"changed", "changed.2", "deep"});
   }
 
   TEST_CASE("a rescue finds more files than one page has") {
