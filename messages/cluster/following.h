@@ -8,6 +8,9 @@
 
 namespace dfs {
 
+// VaultStatus::trouble begins so while such files may lack the vault.
+inline constexpr const char* kFilesFollow = "files still follow their directories";
+
 // what a file lacks until it has followed its directory
 struct Following {
   bool any = false;       // some file of the cluster may still have to follow

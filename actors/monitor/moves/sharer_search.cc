@@ -176,8 +176,10 @@ Result<bool> SharerSearch::names_need(Rows& rows, const Namer& namer, const Safe
   for (const MovedFile& mover : movers_of(demotion, namer.ino)) {
     if (mover.is_present) directories.erase(mover.directory);
   }
+  const bool is_mover = !movers_of(demotion, namer.ino).empty();
   for (const Ino directory : directories) {
     DFS_VALUE(const Way way, way_of(rows, directory, 0));
+    if (is_mover && to.in_vault && !pools_.named(way.pool).in_vault) continue;
     if (demotion.placed || is_harmed(way.pool, to)) return true;
   }
   return false;

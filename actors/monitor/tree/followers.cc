@@ -158,10 +158,7 @@ Result<PoolDemand> PoolDemands::of_file(Ino ino, const InodeRow& file, const std
     if (directory.is_gone) continue;
     const SafePool& other = pools_.named(directory.pool);
     if (demand.key == 0) demand.key = other.row.key;
-    if (std::pair(other.copies, other.in_vault) >
-        std::pair(demand.pool.copies, demand.pool.in_vault)) {
-      demand.pool = other;
-    }
+    if (other.outranks(demand.pool)) demand.pool = other;
   }
   if (demand.pool.row.key != 0) demand.key = demand.pool.row.key;
   return demand;

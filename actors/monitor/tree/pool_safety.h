@@ -20,6 +20,11 @@ struct SafePool {
   bool is_as_safe_as(const SafePool& other) const {
     return copies >= other.copies && (in_vault || !other.in_vault);
   }
+  // For a file with names in both. The vault counts more than copies: it heals, and outlives a
+  // fire.
+  bool outranks(const SafePool& other) const {
+    return std::pair(in_vault, copies) > std::pair(other.in_vault, other.copies);
+  }
 };
 
 // All pools, as they were before the command.

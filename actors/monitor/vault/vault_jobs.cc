@@ -1,11 +1,13 @@
 #include "actors/monitor/vault/vault_jobs.h"
 
 #include "actors/monitor/cluster/pool_room.h"
+#include "actors/monitor/rows/safety_rows.h"
 #include "actors/monitor/rows/sealing_row.h"
 #include "actors/monitor/vault/doubts.h"
 #include "actors/monitor/vault/saved_kit.h"
 #include "actors/monitor/vault/shapes.h"
 #include "messages/clocks.h"
+#include "messages/cluster/following.h"
 #include "messages/feature_levels.h"
 
 namespace dfs {
@@ -157,7 +159,27 @@ Result<VaultStatus> VaultJobs::status_of(Rows& rows, const std::optional<VaultRo
   if (settings_of(world_.head.table, job::kVault).paused) {
     status.trouble = "the job vault is paused";
   }
+  DFS_CHECK(add_followers(rows, status));
   return status;
+}
+
+// No point has a file that still has to come from a pool outside the vault.
+Result<void> VaultJobs::add_followers(Rows& rows, VaultStatus& status) const {
+  DFS_VALUE(const auto marks, rows.first_keys(keys::kFollows, 1));
+  if (marks.empty() || status.pools_left_out.empty()) {
+    follower_ = {};
+    return {};
+  }
+  const Instant now = world_.head.bus.now();
+  DFS_VALUE(const auto known, rows.table().get(follower_.first));
+  if (follower_.first.empty() || !known) follower_ = {marks.front(), now};
+  const auto waited_ms = (now - follower_.second) / std::chrono::milliseconds(1);
+  status.age_ms = std::max(status.age_ms, static_cast<uint64_t>(waited_ms) + 1);
+  status.current = false;
+  const bool is_paused = settings_of(world_.head.table, job::kMove).paused;
+  status.trouble = kFilesFollow + std::string(is_paused ? ", but the job move is paused" : "") +
+                   (status.trouble.empty() ? "" : "; " + status.trouble);
+  return {};
 }
 
 Result<SymptomList> VaultJobs::add_to(Rows& rows, ClusterStatus& status) const {

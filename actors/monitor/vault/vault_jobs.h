@@ -37,12 +37,15 @@ class VaultJobs {
 
  private:
   Result<VaultStatus> status_of(Rows& rows, const std::optional<VaultRow>& row) const;
+  Result<void> add_followers(Rows& rows, VaultStatus& status) const;
 
   const VaultWorld world_;
   VaultConnection connection_;
   VaultWriter writer_;
   Fetcher fetcher_;
   Errands errands_;
+  mutable std::pair<std::string, Instant>
+      follower_;                 // the key of a mark, and when it was seen first
   JobRunner* runner_ = nullptr;  // null: the jobs do not run
 };
 

@@ -119,9 +119,6 @@ int set_pool(Context& context, const PoolOptions& options) {
     const auto chosen = context.session().run<VaultChanged>(
         [&](Client& client) { return ask_monitor(client, choice); });
     if (!chosen) return context.fail(request.name, chosen.error());
-    if (choice.left_out) {
-      context.say("mv and cp leave content in this pool; dfsctl pool move gets it into the vault");
-    }
   }
   if (options.compress.on || options.frames.on) {
     const Result<void> taken = check_pool_has_frames(context, reply->id);

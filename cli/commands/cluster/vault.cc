@@ -9,6 +9,7 @@
 #include "cli/local/kit_file.h"
 #include "cli/views/timeline_view.h"
 #include "cli/views/vault_view.h"
+#include "messages/cluster/following.h"
 #include "messages/cluster/vault_kit.h"
 
 namespace dfs::cli {
@@ -56,16 +57,18 @@ int name_lost_files(Context& context) {
 }
 
 // Ends when the vault has all changes from before the call, and a restore has all content home.
+// A file that has come from a pool outside the vault needs a point after it has followed.
 Task<Result<ClusterStatus>> await_vault(Client& client, Context* context) {
   DFS_AWAIT_VALUE(ClusterStatus status, client.status());
-  const LogIndex wanted = status.applied;
+  LogIndex wanted = 0;
   std::string told;
   while (status.vault.role == kVaultWriter) {
     const VaultStatus& vault = status.vault;
+    if (wanted == 0 && !vault.trouble.starts_with(kFilesFollow)) wanted = status.applied;
     // No wait renews a kit. The status at the end tells of it.
     const bool is_sound = vault.doubt.empty() ||
                           std::ranges::contains(status.findings, kKitOutdated, &HealthFinding::id);
-    const bool has_all = vault.current || (vault.point_index >= wanted && is_sound);
+    const bool has_all = vault.current || (wanted != 0 && vault.point_index >= wanted && is_sound);
     if (has_all && vault.away_objects == 0) break;
     const std::string& why = vault.trouble.empty() ? vault.doubt : vault.trouble;
     if (std::exchange(told, why) != why && !told.empty()) {
@@ -122,7 +125,7 @@ int vault_points(Context& context) {
   } while (!request.after.empty() && !context.reader_left());
   if (timelines.size() < 2 || context.json() || !request.after.empty()) return context.status();
   for (const auto& [number, timeline] : timelines) context.say(timeline_text(timeline));
-  context.say("a restore takes the last timeline that has a point up to its time");
+  context.say("a restore asks for --timeline where two of them have gone on");
   return context.status();
 }
 

@@ -241,6 +241,22 @@ TEST_SUITE("monitor") {
     }
   }
 
+  TEST_CASE("safety: among the names of a file, the vault counts more than copies") {
+    SafetyMachine m;
+    m.must(m.ask(SetPoolVault{"default", true}));
+    SUBCASE("a link takes no file out of the vault") {
+      m.add_file("/one/f", "one");
+      m.link("/one/f", "/keep/f");
+      CHECK(m.by_marks().is_empty());
+    }
+    SUBCASE("a link brings a file into the vault") {
+      const ObjectId id = m.add_file("/keep/f");
+      m.link("/keep/f", "/one/f");
+      CHECK(m.following("/one/f").lacks_vault);
+      CHECK(m.by_marks().moves == Objects{id});
+    }
+  }
+
   TEST_CASE("safety: an upload follows if it was planned for a less safe pool") {
     SafetyMachine m;
     const ObjectId id = m.add_file("/keep/f", "one");
