@@ -180,6 +180,7 @@ dfs_library(dfs_monitor
   sharing/list_shared.cc
   mounts/mount_fences.cc
   mounts/mount_sessions.cc
+  mounts/name_changes.cc
   mounts/nameless.cc
   mounts/past_reads.cc
   mounts/read_slices.cc

@@ -287,6 +287,7 @@ constexpr OperationRow kRows[] = {
     question<GetTreeSizes, get_tree_sizes>(Access::users, kAnyHead),
     change<SetQuota, set_quota>(Access::admins_anywhere),
     question<ReadChanges, &TableQuestions::read_changes>(Access::users, kAnyHead | kSparesLeases),
+    question<ReadNameChanges, &TableQuestions::read_name_changes>(Access::users, kSparesLeases),
     question<ReadActivity, &TableQuestions::read_activity>(Access::users, kSparesLeases),
     question<FindEntry, &TableQuestions::find_entry>(Access::users, kAnyHead),
     question<ReadEvents, &TableQuestions::read_events>(Access::admins, kAnyHead),

@@ -6,6 +6,7 @@
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/whole_blocks.h"
 #include "actors/monitor/history/operations.h"
+#include "actors/monitor/mounts/name_changes.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/past_reads.h"
 #include "actors/monitor/mounts/whole_moments.h"
@@ -185,6 +186,11 @@ Result<ReadEventsReply> TableQuestions::read_events(Rows& rows, const ReadEvents
 Result<ReadEventsReply> TableQuestions::read_changes(Rows& rows, const ReadChanges& request,
                                                      const Requester& who) {
   return dfs::read_changes(rows, replica_.applied(), request, who);
+}
+
+Result<NameChanges> TableQuestions::read_name_changes(Rows& rows, const ReadNameChanges& request,
+                                                      const Requester& who) {
+  return dfs::read_name_changes(rows, replica_.applied(), request, who);
 }
 
 Result<ActivityPage> TableQuestions::read_activity(Rows& rows, const ReadActivity& request,

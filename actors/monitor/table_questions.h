@@ -11,6 +11,7 @@
 #include "messages/doors/bucket_owners.h"
 #include "messages/doors/key_events.h"
 #include "messages/doors/moments.h"
+#include "messages/doors/name_changes.h"
 #include "messages/doors/past.h"
 #include "messages/events.h"
 #include "messages/links.h"
@@ -59,6 +60,8 @@ class TableQuestions {
   Result<ReadEventsReply> read_events(Rows& rows, const ReadEvents& request, const Requester& who);
   Result<ReadEventsReply> read_changes(Rows& rows, const ReadChanges& request,
                                        const Requester& who);
+  Result<NameChanges> read_name_changes(Rows& rows, const ReadNameChanges& request,
+                                        const Requester& who);
   Result<ActivityPage> read_activity(Rows& rows, const ReadActivity& request, const Requester& who);
   Result<KeyEventPage> read_key_events(Rows& rows, const ReadKeyEvents& request,
                                        const Requester& who);

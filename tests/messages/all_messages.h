@@ -64,6 +64,7 @@
 #include "messages/doors/key_events.h"
 #include "messages/doors/moments.h"
 #include "messages/doors/mounts.h"
+#include "messages/doors/name_changes.h"
 #include "messages/doors/named_policies.h"
 #include "messages/doors/packs.h"
 #include "messages/doors/past.h"

@@ -80,6 +80,10 @@ TEST_SUITE("messages") {
     CHECK(reason<ListQuotas>([](auto& m) { m.path = "/.."; }) == why);
   }
 
+  TEST_CASE("ReadNameChanges: it begins after a log entry") {
+    CHECK(reason<ReadNameChanges>([](auto& m) { m.since = 0; }) == "since is 0");
+  }
+
   TEST_CASE("CommitPack: 1 to 256 files of up to 1 MiB, in a pack of up to 8 MiB") {
     CHECK(reason<CommitPack>([](auto& m) { m.files.resize(256, m.files[0]); }).empty());
     CHECK(reason<CommitPack>([](auto& m) { m.files.resize(257, m.files[0]); }) ==
