@@ -36,6 +36,7 @@ deeper=(
   g++ clang-22 libclang-rt-22-dev lld-22 llvm-22 lintian patch debootstrap time python3-yaml
   wget xfsprogs btrfs-progs tshark prometheus fio zsh fish default-jdk-headless
   samba samba-vfs-modules smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
+  inotify-tools syncthing
   awscli s3cmd rclone restic litmus cadaver davfs2 postgresql zbar-tools
   socat nginx caddy user-mode-linux nftables qemu-system-x86 xz-utils
   pebble certbot lego libnss3-tools qemu-user skopeo umoci

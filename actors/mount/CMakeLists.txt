@@ -1,15 +1,18 @@
 # Runs over any Bus; knows nothing of FUSE.
 dfs_library(dfs_mount
   attribute_cache.cc
+  change_follower.cc
   claims.cc
   commit_notes.cc
   commit_queue.cc
   common.cc
   directories.cc
+  echo_plans.cc
   evicted_names.cc
   file_handle.cc
   file_locks.cc
   file_system.cc
+  foreign_changes.cc
   forgetting.cc
   former_ends.cc
   free_room.cc
@@ -18,6 +21,7 @@ dfs_library(dfs_mount
   kernel_names.cc
   kernel_pages.cc
   lane_threads.cc
+  late_calls.cc
   long_caches.cc
   lost_writes.cc
   mounted_file.cc
@@ -35,6 +39,7 @@ dfs_library(dfs_mount
   snapshot_finder.cc
   snapshot_names.cc
   takeover.cc
+  unreported_losses.cc
   waiting_calls.cc
   xattrs.cc
   heads/answers.cc
@@ -62,12 +67,16 @@ target_link_libraries(dfs_mount PUBLIC dfs_client)
 
 pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3>=3.14)
 dfs_library(dfs_fuse
+  echo_threads.cc
   fuse_content.cc
   fuse_device.cc
+  fuse_echo.cc
   fuse_names.cc
   fuse_notices.cc
   fuse_past.cc
+  fuse_programs.cc
   fuse_takeover.cc
   processes.cc
+  system_calls.cc
   rescue/local_copies.cc)
 target_link_libraries(dfs_fuse PUBLIC dfs_mount PRIVATE dfs_whole_file PkgConfig::FUSE)

@@ -13,6 +13,7 @@ namespace dfs::mount {
 struct MountTerms {
   bool read_only = false;
   bool serves_all_users = false;
+  bool has_echoes = false;  // the mount writes to itself (notify.md)
 };
 
 // What the keeper gives a worker (keeper.md).
@@ -29,6 +30,7 @@ struct Attachment {
   // Mounts, and returns a descriptor of /dev/fuse. The device closes it. A successor gets the
   // connection of its predecessor, or -1 if that has ended.
   std::function<Result<int>(const MountTerms&)> attach;
+  std::function<uint64_t()> device;  // its number, after attach()
 };
 
 }  // namespace dfs::mount

@@ -6,6 +6,7 @@
 #include "actors/mount/heads/errors.h"
 #include "actors/mount/heads/heads.h"
 #include "actors/mount/kernel.h"
+#include "actors/mount/unreported_losses.h"
 
 namespace dfs::mount {
 
@@ -64,6 +65,7 @@ struct MountCommon {
   const MountSettings settings;
   MountSession session{client, settings};
   Heads heads{bus, session};
+  UnreportedLosses unreported{session.notebook, heads.losses};
   AttributeCache attributes;
   std::multiset<Ino> open_directories;
   // The last quarter is for attributes, directories and messages.

@@ -125,22 +125,36 @@ void FileHandle::note_change() {
   if (generation_ != file_->generation()) file_->pages.drop(true);
 }
 
-// The kernel does not pass RWF_NOAPPEND on. An offset that is not the end of the file has that
-// cause, or another machine has written. Writes wait for each other here, so they keep their order.
+// An append comes with the end that the kernel knows. That is the end of the file, unless another
+// machine has written. A write that continues an uncommitted one at the end needs no look: the
+// place of the first one decides what an append of another machine would overwrite.
+bool FileHandle::may_have_flag(const WriteCall& call) const {
+  if (has_used_flags_) return true;
+  const uint64_t size = file_->attributes().size;
+  const bool continues = size > file_->committed().size && file_->commits.appends() == call.append;
+  if (call.append) return call.offset == size ? !continues : call.offset != displaced_end_;
+  return call.offset >= size ? !continues : file_->has_other_writers;
+}
+
+// The kernel passes neither RWF_APPEND nor RWF_NOAPPEND on, so the mount looks at the system call.
+// Writes wait for each other here, so they keep their order.
 Task<bool> FileHandle::is_append(const WriteCall& call) {
   while (appends_in_doubt_ > 0) DFS_AWAIT(doubt_ended_.wait());
-  const std::optional<uint64_t> kernel_end = std::exchange(displaced_end_, {});
-  if (call.offset == file_->attributes().size) co_return true;
-  if (call.offset != kernel_end) {
+  bool appends = call.append;
+  if (may_have_flag(call)) {
     const struct Doubt {
       size_t& count;
       ~Doubt() { --count; }
     } doubt{++appends_in_doubt_};
-    const SystemCall behind = DFS_AWAIT(common_.kernel.call_of(call.pid));
-    if (behind == SystemCall::write_no_append) co_return false;
+    const SystemCall behind = DFS_AWAIT(common_.kernel.write_of(call.pid, !call.cached));
+    if (behind == SystemCall::write_append || behind == SystemCall::write_no_append) {
+      has_used_flags_ = true;
+      appends = behind == SystemCall::write_append;
+    }
   }
-  displaced_end_ = call.offset + call.bytes.size();
-  co_return true;
+  const bool is_displaced = appends && call.offset != file_->attributes().size;
+  displaced_end_ = is_displaced ? std::optional(call.offset + call.bytes.size()) : std::nullopt;
+  co_return appends;
 }
 
 // Where a write bypasses the pages, they go twice: a dirty page must not overwrite the new bytes,
@@ -148,7 +162,7 @@ Task<bool> FileHandle::is_append(const WriteCall& call) {
 Task<Result<void>> FileHandle::write(WriteCall call) {
   const FileRange range{call.offset, call.bytes.size()};
   const bool is_repeated = common_.heads.once.was_applied(call.cause);
-  if (call.append && !is_repeated) call.append = DFS_AWAIT(is_append(call));
+  if (!call.of_mapping && !is_repeated) call.append = DFS_AWAIT(is_append(call));
   const bool drops_pages = bypasses_pages && !call.of_mapping &&
                            (is_repeated || !call.append || generation_ != file_->generation());
   if (drops_pages && !call.append) DFS_AWAIT(file_->pages.drop_bypassed(generation_->node, range));
@@ -238,6 +252,8 @@ Task<Result<void>> FileHandle::report_failure(bool ends) {
 Task<Result<void>> FileHandle::sync() {
   DFS_AWAIT(file_->commits.flush());
   DFS_AWAIT_OK(report_failure(true));
+  DFS_CO_CHECK(file_->commits.take_unreported());  // a loss from before this open
+  DFS_CO_CHECK(common_.unreported.take_for_sync(file_->ino()));
   DFS_CO_CHECK(file_->commits.take_refused_attributes());
   DFS_AWAIT_OK(common_.heads.barrier());
   DFS_CO_CHECK(common_.heads.losses.state_at(file_->ino()));
@@ -273,8 +289,19 @@ Task<Result<void>> FileHandle::set_lock(FileLock lock, std::function<void(bool)>
   Note& noted = lock_owners_[{lock.owner, lock.flock}];
   if (!noted)
     noted = common_.session.notebook.write(LockOwnerNote{number_, lock.owner, lock.flock});
+  if (guards_shared_memory(lock)) DFS_AWAIT_OK(locks_.keep_others_away(file_, as_, lock.owner));
   co_return DFS_AWAIT(sleeps ? locks_.wait(file_, as_, lock, sleeps)
                              : locks_.set(file_, as_, lock));
+}
+
+// The processes of a database of SQLite in WAL mode share a mapping of DATABASE-shm. Two machines
+// would each have their own, and lose rows. Each process holds this byte while it has the mapping.
+bool FileHandle::guards_shared_memory(const FileLock& lock) const {
+  constexpr uint64_t kSqliteUsersByte = 128;
+  if (lock.flock || lock.mode == FileLockMode::none) return false;
+  if (lock.from != kSqliteUsersByte || lock.until != kSqliteUsersByte + 1) return false;
+  const std::optional<NameIn> name = common_.heads.memory.name_of(file_->ino());
+  return name && name->name.ends_with("-shm");
 }
 
 }  // namespace dfs::mount

@@ -39,7 +39,8 @@ class FileHandle {
   Task<Result<void>> edit(Edit edit, FileRange range, Cause call = 0);
   Task<Result<uint64_t>> copy(FileHandle& source, uint64_t source_offset, FileRange range,
                               Cause call = 0);
-  // fsync(2) and close(2). Each handle hears once of writes that were lost.
+  // fsync(2) and close(2). Each handle hears once of writes that were lost while it was open.
+  // fsync(2) also tells of an earlier loss that no program has heard of.
   Task<Result<void>> sync();
   Task<Result<void>> close(uint64_t lock_owner, uint32_t pid = 0);
 
@@ -62,6 +63,8 @@ class FileHandle {
   bool is_usable();
   Result<void> check_change(bool shortens = false);
   void note_change();
+  bool guards_shared_memory(const FileLock& lock) const;
+  bool may_have_flag(const WriteCall& call) const;
   Task<bool> is_append(const WriteCall& call);
   Task<Result<void>> take(WriteCall call);
   Task<Result<void>> report_failure(bool ends);
@@ -76,6 +79,7 @@ class FileHandle {
   const uint64_t lock_losses_;
   uint64_t failures_told_;
   bool has_created_ = false;
+  bool has_used_flags_ = false;            // RWF_APPEND or RWF_NOAPPEND
   std::optional<uint32_t> last_writer_;    // a thread
   std::optional<uint64_t> displaced_end_;  // the kernel's size, after an append that went elsewhere
   size_t appends_in_doubt_ = 0;

@@ -222,6 +222,25 @@ Task<Result<void>> FileLocks::set(FilePointer file, Caller as, FileLock lock) {
   co_return is_lock(blocker) ? posix_error(EAGAIN) : Result<void>();
 }
 
+// Each mount has a byte of its own, far behind any that programs lock. It takes that byte first,
+// and then looks at the others. So of two mounts at the same time, at least one gives way.
+Task<Result<void>> FileLocks::keep_others_away(FilePointer file, Caller as, uint64_t owner) {
+  constexpr uint64_t kFirstByte = uint64_t{1} << 62;
+  const uint64_t byte = kFirstByte + 1 + common_.session.id();
+  FileLock own{.owner = owner, .mode = FileLockMode::shared, .from = byte, .until = byte + 1};
+  DFS_AWAIT_OK(set(file, as, own));
+  FileLock before{.owner = owner, .mode = FileLockMode::exclusive, .from = kFirstByte};
+  FileLock behind = before;
+  before.until = own.from;
+  behind.from = own.until;
+  Result<FileLock> blocker = DFS_AWAIT(test(file, as, before));
+  if (blocker && !is_lock(*blocker)) blocker = DFS_AWAIT(test(file, as, behind));
+  if (blocker && !is_lock(*blocker)) co_return Result<void>();
+  own.mode = FileLockMode::none;
+  DFS_AWAIT_OK(set(file, as, own));
+  co_return blocker ? posix_error(EAGAIN) : blocker.error();
+}
+
 // Only among the programs of this mount.
 bool FileLocks::closes_cycle(Ino ino, const FileLock& wanted) const {
   const FileLock* blocker = local_blocker(ino, wanted);

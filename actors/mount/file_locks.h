@@ -26,6 +26,8 @@ class FileLocks {
   // another holder, and its caller may end it.
   Task<Result<void>> wait(FilePointer file, Caller as, FileLock lock,
                           std::function<void(bool)> sleeps);
+  // Until the locks of this owner end, the same call fails with EAGAIN on all other mounts.
+  Task<Result<void>> keep_others_away(FilePointer file, Caller as, uint64_t owner);
   // Releases all locks of an owner, in the background. drain() waits for that.
   void release(const FilePointer& file, uint64_t owner, bool flock);
   Task<void> drain(Ino ino);

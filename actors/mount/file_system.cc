@@ -43,6 +43,7 @@ uint32_t without_set_id(uint32_t mode) {
 FileSystem::FileSystem(Client& client, Kernel& kernel, MountSettings settings)
     : common_(client, kernel, std::move(settings)) {
   Heads& heads = common_.heads;
+  kernel_names_.keeps_directories = common_.settings.notify;
   common_.session.on_end = [this] { end_session(); };
   common_.session.on_outdated = [this] { forget_everything(); };
   heads.memory.name_of = [this](Ino ino) { return kernel_names_.name_of_inode(ino); };
@@ -302,6 +303,14 @@ Task<Result<void>> FileSystem::check_access(Who who, Ino ino, uint32_t rights) {
 Task<Result<RoomReply>> FileSystem::room(Who who, Ino ino) {
   if (is_away()) co_return room_.last();
   co_return DFS_AWAIT(room_.of(std::move(who), ino, kShortWait));
+}
+
+// Without an answer, the writes themselves will tell.
+Task<Result<void>> FileSystem::check_room(Who who, Ino ino, uint64_t bytes) {
+  const Result<RoomReply> room =
+      DFS_AWAIT(common_.session.ask(GetRoom{ino, std::move(who.as)}, kShortWait));
+  const bool lacks_room = room && room->bytes > 0 && room->bytes_free < bytes;
+  co_return lacks_room ? posix_error(ENOSPC) : Result<void>();
 }
 
 // tar(1) and cp(1) set the attributes of a new file before they close it. These then travel with

@@ -3,7 +3,8 @@
 // The caller may destroy the flow of a call at any time. Accepted writes and releases of locks then
 // go on in the background. The session and attributes are in file_system.cc, names in
 // names.cc, the opening of files in opening.cc, barriers and the end in settling.cc, extended
-// attributes in xattrs.cc, losses in forgetting.cc, and the start of a successor in takeover.cc.
+// attributes in xattrs.cc, losses in forgetting.cc, the start of a successor in takeover.cc, and
+// the help for echoes in foreign_changes.cc.
 #pragma once
 
 #include <map>
@@ -88,11 +89,14 @@ class FileSystem {
   Task<Result<InodeView>> settled_attributes(Who who, Node node, bool for_read);
   // While the heads are away: the last answer about a directory. An exact mount has none.
   std::optional<InodeView> last_attributes(Ino directory);
-  std::optional<InodeView> last_look_up(Ino directory, const std::string& name);
+  std::optional<InodeView> last_named(Ino directory, const std::string& name);
+  std::optional<InodeView> last_look_up(Ino directory, const std::string& name);  // for the kernel
   // The file has no names any more. After this, attributes() can tell the kernel so.
   Task<void> expire_names_of(Ino ino) { return checks_.expire_names_of(ino); }
   Task<Result<void>> check_access(Who who, Ino ino, uint32_t rights);
   Task<Result<RoomReply>> room(Who who, Ino ino);
+  // ENOSPC if the pool or a quota cannot take so many more bytes now.
+  Task<Result<void>> check_room(Who who, Ino ino, uint64_t bytes);
   Task<Result<InodeView>> change(Who who, ChangeInode request);
   // Before a write, a truncation or a change of the owner.
   Task<Result<void>> drop_set_id(Who who, Ino ino, CallStep step = CallStep::set_id);
@@ -117,6 +121,18 @@ class FileSystem {
   Task<Result<std::string>> list_xattrs(Who who, Ino ino);  // each name ends with NUL
   Task<Result<void>> set_xattr(Who who, ChangeXattr request);
 
+  // For echoes. Another client has changed the inode with that log entry.
+  void outdate(Ino ino, LogIndex changed);
+  Task<void> hear_of(InodeInfo info, LogIndex index);
+  // With `links` 0 if it has surely ended; without attributes if the mount knows none.
+  Task<InodeInfo> last_state_of(Ino ino);
+  Task<Result<InodeView>> view_for_echo(Node node);  // of any age
+  Caller owner_of(Ino ino);
+  KernelNames& kernel_names() { return kernel_names_; }
+  // A program has changed this name, with that log entry or a later one.
+  std::function<void(const At&, LogIndex)> on_named;
+
+  bool is_open(Ino ino) const { return files_.contains(ino); }
   size_t open_files() const { return files_.size(); }
   bool is_away() const;  // the heads do not answer
 
@@ -167,6 +183,11 @@ class FileSystem {
       for (const At& at : subjects.names)
         kernel_names_.set_in_doubt(at, is_retryable(reply.code()));
       if (!reply && claims_.deserves_retry(pid, request.as, reply.error())) continue;
+      if constexpr (requires { reply->receipt; }) {
+        for (const At& at : subjects.names) {
+          if (reply && on_named) on_named(at, reply->receipt.index);
+        }
+      }
       if (reply || !names_are_outdated(reply.error())) {
         checks_.call_ended(pid);
         co_return reply;
@@ -218,11 +239,6 @@ class FileSystem {
   Task<void> look_at_each(Looking& looking);
   Task<void> look_at_inherited(Ino ino, Caller as);
 
-  struct Loss {
-    Error error;
-    Note note;
-  };
-
   MountCommon common_;
   NamesAhead listings_{common_};
   KernelNames kernel_names_{common_.bus, &common_.session.notebook};
@@ -233,7 +249,6 @@ class FileSystem {
   std::map<Ino, FilePointer> files_;
   std::set<Ino> refreshing_;
   std::map<Ino, Caller> inherited_directories_;
-  std::map<Ino, Loss> unreported_;  // losses of closed files that no program has heard of
   FreeRoom room_{common_};
   Instant renewed_;
   Ino next_renewed_ = 0;

@@ -14,6 +14,10 @@ namespace dfs::mount {
 
 using Answered = Task<Result<void>>;
 
+// FUSE_STATX of Linux 6.6, which libfuse 3.14 and the headers of Debian 12 do not know. Its
+// argument begins like that of FUSE_GETATTR.
+inline constexpr uint32_t kStatxOpcode = 52;
+
 struct FuseCall {
   FuseCall(fuse_req_t its_request, fuse_ino_t its_node);
 
@@ -45,6 +49,7 @@ struct FuseCall {
   Node node;
   Ino ino;
   uint64_t id;
+  bool is_statx;  // libfuse gets it as a getattr
 };
 
 // The answer to one read of a directory. "." and ".." have its first positions.
@@ -86,6 +91,7 @@ inline Result<void> sent(int) {
 
 void add_name_calls(fuse_lowlevel_ops& operations);     // fuse_names.cc
 void add_content_calls(fuse_lowlevel_ops& operations);  // fuse_content.cc
-void add_past_calls(fuse_lowlevel_ops& operations);     // fuse_past.cc; after the others
+void add_past_calls(fuse_lowlevel_ops& operations);     // fuse_past.cc; after these two
+void add_echo_calls(fuse_lowlevel_ops& operations);     // fuse_echo.cc; after all others
 
 }  // namespace dfs::mount

@@ -125,12 +125,23 @@ Task<Result<void>> drop_set_id_unless_root(FuseCall call, Ino ino) {
   co_return DFS_AWAIT(call.system.drop_set_id(call.who(), ino));
 }
 
-// It reserves no space: each write makes a new object anyway.
+// Each write makes a new object, so no space can be reserved. But a program learns before a long
+// download that the file will not fit.
+Task<Result<void>> check_fits(FuseCall call, uint64_t size, FileRange range) {
+  constexpr uint64_t kCheckedFrom = 16 << 20;
+  const uint64_t behind = range.end() - std::clamp(size, range.offset, range.end());
+  if (behind < kCheckedFrom) co_return Result<void>();
+  co_return DFS_AWAIT(call.system.check_room(call.who(), call.ino, behind));
+}
+
 Answered allocate(FuseCall call, int mode, off_t offset, off_t length, fuse_file_info* file) {
   constexpr int kZeroes = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE;
   if ((mode & ~(kZeroes | FALLOC_FL_KEEP_SIZE)) != 0) co_return posix_error(EOPNOTSUPP);
   FileHandle& handle = call.handle(file);
   const FileRange range = range_of(offset, static_cast<uint64_t>(length));
+  if ((mode & FALLOC_FL_PUNCH_HOLE) == 0) {
+    DFS_AWAIT_OK(check_fits(call, handle.file().attributes().size, range));
+  }
   DFS_AWAIT_OK(drop_set_id_unless_root(call, call.ino));
   if ((mode & kZeroes) != 0) DFS_AWAIT_OK(handle.edit(Edit::punch, range, call.id));
   if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && range.end() > handle.file().attributes().size) {

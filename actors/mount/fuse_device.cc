@@ -19,7 +19,6 @@ constexpr size_t kMessagesPerTurn = 16;
 // Reads into pages, writes of mappings and direct transfers. When so many wait for a dead node, the
 // kernel holds back those of all other files.
 constexpr unsigned kBackgroundCallsMax = 4096;
-constexpr Duration kCutOffWait = std::chrono::seconds(2);
 constexpr Duration kStopPause = std::chrono::milliseconds(1);
 
 constexpr uint64_t kHasExpireOnly = uint64_t{1} << 35;  // early headers of Debian 12 lack it
@@ -67,19 +66,23 @@ ssize_t write_to_kernel(int descriptor, iovec* parts, int count, void* user) {
   return device.answer(descriptor, {parts, static_cast<size_t>(count)});
 }
 
-bool may_replace_work(uint32_t opcode) {
+bool is_change(uint32_t opcode) {
   constexpr uint32_t kChanges[] = {
-      FUSE_WRITE,  FUSE_SETATTR, FUSE_SETXATTR, FUSE_REMOVEXATTR, FUSE_UNLINK,         FUSE_RMDIR,
-      FUSE_RENAME, FUSE_RENAME2, FUSE_CREATE,   FUSE_FALLOCATE,   FUSE_COPY_FILE_RANGE};
+      FUSE_WRITE,           FUSE_SETATTR, FUSE_SETXATTR, FUSE_REMOVEXATTR, FUSE_UNLINK,
+      FUSE_RMDIR,           FUSE_RENAME,  FUSE_RENAME2,  FUSE_CREATE,      FUSE_FALLOCATE,
+      FUSE_COPY_FILE_RANGE, FUSE_MKNOD,   FUSE_MKDIR,    FUSE_SYMLINK,     FUSE_LINK};
   return std::ranges::contains(kChanges, opcode);
 }
 
-// The first answers after a cut may come before the news that the session has ended.
-bool may_be_late(const FuseCall& call, Instant since) {
-  const MountCommon& common = call.system.common();
-  const std::optional<ChangeOrigin> origin = common.heads.once.origin_of(call.id);
-  const bool was_cut_off = call.system.is_away() && common.bus.now() - since > kCutOffWait;
-  return origin && (was_cut_off || !common.session.lives(origin->session));
+// The kernel may make these requests on the way to a change.
+bool may_precede_change(uint32_t opcode) {
+  constexpr uint32_t kSteps[] = {FUSE_LOOKUP, FUSE_GETATTR, FUSE_GETXATTR, FUSE_READLINK,
+                                 FUSE_ACCESS, FUSE_OPEN,    FUSE_READ};
+  return std::ranges::contains(kSteps, opcode);
+}
+
+bool was_statx(const fuse_in_header& header) {
+  return header.opcode == FUSE_GETATTR && header.len > sizeof header + sizeof(fuse_getattr_in);
 }
 
 ssize_t read_from_kernel(int descriptor, void* buffer, size_t size, void*) {
@@ -94,7 +97,8 @@ FuseCall::FuseCall(fuse_req_t its_request, fuse_ino_t its_node)
       system(device.system),
       node(device.node_of(its_node)),
       ino(ino_in(node)),
-      id(reinterpret_cast<const fuse_in_header*>(device.message())->unique) {}
+      id(reinterpret_cast<const fuse_in_header*>(device.message())->unique),
+      is_statx(was_statx(*reinterpret_cast<const fuse_in_header*>(device.message()))) {}
 
 Who FuseCall::who() const {
   const fuse_ctx& context = *fuse_req_ctx(request);
@@ -113,10 +117,7 @@ Result<void> FuseCall::answer(Result<void> outcome) const {
 
 void FuseCall::start(const char* what, Answered flow) const {
   const auto pid = static_cast<uint32_t>(fuse_req_ctx(request)->pid);
-  // After ESTALE, the kernel would repeat a late change as a new one.
-  const auto fail = [call = *this, since = system.common().bus.now()](int error) {
-    fuse_reply_err(call.request, error == ESTALE && may_be_late(call, since) ? EIO : error);
-  };
+  const auto fail = [its = request](int error) { fuse_reply_err(its, error); };
   const bool of_mapping =
       reinterpret_cast<const fuse_in_header*>(device.message())->opcode == FUSE_WRITE &&
       (argument<fuse_write_in>().write_flags & FUSE_WRITE_CACHE) != 0;
@@ -128,6 +129,7 @@ FuseDevice::FuseDevice(Client& client, Watching& watching, MountSettings setting
                        std::function<void()> unmounted)
     : system(client, *this, settings),
       calls(client.bus(), settings.patience, state_of_program),
+      echoes(client.bus(), watching, KernelCalls::echo_numbers_in(keeping.memory)),
       bus_(client.bus()),
       watching_(watching),
       unmounted_(std::move(unmounted)),
@@ -137,9 +139,16 @@ FuseDevice::FuseDevice(Client& client, Watching& watching, MountSettings setting
   system.common().heads.rescuer.write_local_copy = [this](LocalCopy copy) {
     return write_local_copy(bus_, system.common().settings.rescue_directory, std::move(copy));
   };
+  if (past.is_whole_mount()) return;
+  system.common().session.on_return = [this] { return mark_late_calls(); };
+  if (!settings.notify) return;
+  follower.emplace(
+      system, [this](Echo echo) { return echoes.perform(std::move(echo)); },
+      [this] { echoes.rest(); });
 }
 
 FuseDevice::~FuseDevice() {
+  if (follower) follower->stop();
   watching_.unwatch(descriptor_);
   calls.fail_all(ENOTCONN);
   files.clear();
@@ -152,6 +161,7 @@ Task<Result<void>> FuseDevice::mount(Attachment attachment) {
     inherit();
   } else {
     DFS_AWAIT_OK(past.is_whole_mount() ? past.start() : system.start());
+    if (follower) DFS_AWAIT_OK(follower->check_heads());
   }
   const OpenMountReply& opened = system.common().session.opened();
   serves_all_users = ::geteuid() == 0 && opened.others != ForOthers::none;
@@ -164,7 +174,12 @@ Task<Result<void>> FuseDevice::mount(Attachment attachment) {
   }
   kernel_checks_rights = serves_all_users || attachment.kernel_checks_rights;
   DFS_CO_CHECK(connect(attachment));
-  if (takes_over_) take_over();
+  if (follower) echoes.aim_at(system.common().settings.directory, attachment.device());
+  if (takes_over_) {
+    take_over();
+  } else if (follower) {
+    follower->start();
+  }
   co_return Result<void>();
 }
 
@@ -174,6 +189,7 @@ Result<void> FuseDevice::connect(const Attachment& attachment) {
   add_name_calls(operations);
   add_content_calls(operations);
   add_past_calls(operations);
+  if (follower) add_echo_calls(operations);
   // Without it the kernel reports success. That is true where a name is durable at once.
   if (!system.common().settings.write_back) operations.fsyncdir = nullptr;
   std::string program = "mount.zdfs";
@@ -185,7 +201,7 @@ Result<void> FuseDevice::connect(const Attachment& attachment) {
   if (session == nullptr) return Error{Code::local_io, "libfuse cannot start a session"};
   session_.reset(session, fuse_session_destroy);
   const bool read_only = system.common().session.opened().read_only;
-  DFS_VALUE(descriptor_, attachment.attach({read_only, serves_all_users}));
+  DFS_VALUE(descriptor_, attachment.attach({read_only, serves_all_users, follower.has_value()}));
   if (descriptor_ < 0) {
     session_.reset();
     return {};
@@ -202,8 +218,11 @@ Result<void> FuseDevice::connect(const Attachment& attachment) {
 }
 
 Task<Result<void>> FuseDevice::stop() {
+  if (follower) follower->stop();
+  echoes.rest();
   // A notice may wait for a call, and its thread uses the descriptor.
-  for (calls.fail_all(ENOTCONN); !notices_.is_idle(); calls.fail_all(ENOTCONN)) {
+  for (calls.fail_all(ENOTCONN); !notices_.is_idle() || !echoes.is_idle();
+       calls.fail_all(ENOTCONN)) {
     DFS_AWAIT(sleep(bus_, kStopPause));
   }
   watching_.unwatch(std::exchange(descriptor_, -1));
@@ -227,7 +246,14 @@ void FuseDevice::receive() {
 
 void FuseDevice::serve(std::span<char> message) {
   const fuse_in_header header = *reinterpret_cast<const fuse_in_header*>(message.data());
-  if (may_replace_work(header.opcode)) system.common().heads.once.begin_call(header.unique);
+  if (follower) {
+    if (const auto error = plain_answer_for_echo(message)) return refuse(header.unique, *error);
+  }
+  const bool changes = is_change(header.opcode);
+  if ((changes || may_precede_change(header.opcode)) && !echoes.has(header.pid)) {
+    const ChangeOrigin origin = late_calls_.begin(header.unique, header.pid, changes);
+    if (changes) system.common().heads.once.begin_call(header.unique, origin);
+  }
   if (hold_back(message)) return;
   if (kernel_calls_.try_call(header.unique, [&] { begin(message); })) return;
   bus_.log(Level::error, "a call has ended two workers, and fails",
@@ -247,6 +273,7 @@ void FuseDevice::begin(std::span<char> message) {
   }
   // libfuse 3.14 does not know this request. It is a create with the name "/".
   if (header->opcode == FUSE_TMPFILE) header->opcode = FUSE_CREATE;
+  if (header->opcode == kStatxOpcode) header->opcode = FUSE_GETATTR;
   pass_to_real_directory(message);
   if (const auto error = plain_answer_in_past(message)) return refuse(header->unique, *error);
   fuse_buf received{};
@@ -260,6 +287,7 @@ ssize_t FuseDevice::answer(int descriptor, std::span<const iovec> parts) {
   const auto& header = *static_cast<const fuse_out_header*>(parts.front().iov_base);
   if (is_mute_) return header.len;
   system.common().heads.once.forget_call(header.unique);
+  late_calls_.end(header.unique, header.error == -ESTALE);
   return kernel_calls_.answer(descriptor, parts);
 }
 
@@ -295,7 +323,8 @@ std::string FuseDevice::status() {
   for (const std::string& trouble : system.troubles()) {
     if (status.troubles.size() < kTroublesShown) status.troubles.push_back(trouble.substr(0, 1024));
   }
-  status.is_settled = system.is_settled();
+  status.is_settled = system.is_settled() && echoes.is_idle();
+  status.notify = follower.has_value();
   size_t path_bytes = 0;
   for (const auto& [ino, held] : common.heads.leases.all()) {
     if (held.usable == LeaseKind::none) continue;

@@ -6,9 +6,12 @@
 #include <string>
 
 #include "actors/mount/attachment.h"
+#include "actors/mount/change_follower.h"
+#include "actors/mount/echo_threads.h"
 #include "actors/mount/file_system.h"
 #include "actors/mount/kept/kernel_calls.h"
 #include "actors/mount/lane_threads.h"
+#include "actors/mount/late_calls.h"
 #include "actors/mount/past_handles.h"
 #include "actors/mount/waiting_calls.h"
 #include "broker/watching.h"
@@ -37,7 +40,10 @@ class FuseDevice : public Kernel {
   Task<void> expire_names(std::vector<CachedName> names) override;
   Task<void> drop_name(CachedName name) override;
   void drop_listing(Ino directory) override;
+  // These are in fuse_programs.cc.
   Task<SystemCall> call_of(uint32_t pid, Trail trail) override;
+  Task<SystemCall> write_of(uint32_t pid, bool may_be_async) override;
+  Task<CallEffect> effect_of(uint32_t pid);
   std::vector<uint32_t> groups_of(uint32_t pid) override;
   Credentials credentials_of(uint32_t pid, uint32_t uid, uint32_t owner) override;
 
@@ -60,7 +66,9 @@ class FuseDevice : public Kernel {
   std::map<uint64_t, std::shared_ptr<FileHandle>> files;
   std::map<uint64_t, std::unique_ptr<DirectoryReader>> directories;
   WaitingCalls calls;
-  uint32_t more_features = 0;  // for the answer to the kernel's first message
+  EchoThreads echoes;
+  std::optional<ChangeFollower> follower;  // with `notify`
+  uint32_t more_features = 0;              // for the answer to the kernel's first message
 
  private:
   Result<void> connect(const Attachment& attachment);
@@ -70,6 +78,9 @@ class FuseDevice : public Kernel {
   void refuse(uint64_t id, int error);
   // In fuse_past.cc. The errno, or 0, for a request about the past that needs no flow.
   std::optional<int> plain_answer_in_past(std::span<const char> message) const;
+  // In fuse_echo.cc. The same for a request of an echo, or about a phantom.
+  std::optional<int> plain_answer_for_echo(std::span<const char> message);
+  Task<void> mark_late_calls();  // in fuse_programs.cc
   // A program may still hold a hidden .snapshots that a real directory has replaced.
   void pass_to_real_directory(std::span<char> message) const;
 
@@ -89,6 +100,7 @@ class FuseDevice : public Kernel {
   int descriptor_ = -1;                    // while it is watched
   const Keeping keeping_;
   KernelCalls kernel_calls_{system.common().session.notebook};
+  LateCalls late_calls_{bus_, system.common().session};
   const char* message_ = nullptr;
   std::string message_copy_;
   bool takes_over_ = false;

@@ -1,8 +1,10 @@
 // The kernel's calls about names, attributes and directories.
+#include <sys/sysmacros.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 
 #include "actors/client/local_attributes.h"
@@ -36,17 +38,67 @@ double seconds_of(Duration time) {
   return std::chrono::duration<double>(time).count();
 }
 
-// The kernel asks for "." and ".." only to open a file handle, as an NFS server does.
-Answered look_up(FuseCall call, std::string name) {
-  const bool by_handle = name == "." || name == "..";
+// After chdir(2) or an open, a program would go on to change things in that directory.
+Task<void> offer_last_answer(FuseCall call, std::string name) {
+  const auto pid = static_cast<uint32_t>(fuse_req_ctx(call.request)->pid);
+  const CallEffect effect = DFS_AWAIT(call.device.effect_of(pid));
+  if (effect != CallEffect::looks) co_return;
   call.device.calls.set_stand_in(call.id, [call, name] {
     const std::optional<InodeView> last = call.system.last_look_up(call.ino, name);
     return last && call.answer_entry(*last).ok();
+  });
+  call.device.calls.look_soon();
+}
+
+// The kernel asks for "." and ".." only to open a file handle, as an NFS server does.
+Answered look_up(FuseCall call, std::string name) {
+  const bool by_handle = name == "." || name == "..";
+  call.device.calls.set_stand_in(call.id, [call, name, is_offered = false]() mutable {
+    if (is_offered || !call.system.last_named(call.ino, name)) return false;
+    is_offered = true;
+    call.device.calls.add_flow(call.id, offer_last_answer(call, name));
+    return false;
   });
   const auto view =
       DFS_AWAIT(by_handle ? call.system.look_up_node(call.who(), call.node, name != ".")
                           : call.system.look_up(call.who(), call.ino, name));
   co_return call.answer_entry(view);
+}
+
+// The kernel's fuse_statx_out.
+struct StatxAnswer {
+  uint64_t valid_seconds = 0;
+  uint32_t valid_ns = 0;
+  uint32_t flags = 0;
+  std::array<uint64_t, 2> spare = {};
+  struct statx attributes = {};
+};
+
+StatxAnswer statx_answer(const struct stat& basic, int64_t created_ms, Duration lasts) {
+  const int64_t lasts_ns = std::chrono::nanoseconds(lasts).count();
+  StatxAnswer answer{static_cast<uint64_t>(lasts_ns / kNsPerSecond),
+                     static_cast<uint32_t>(lasts_ns % kNsPerSecond)};
+  const auto set = [](statx_timestamp& told, const timespec& time) {
+    told.tv_sec = time.tv_sec;
+    told.tv_nsec = static_cast<uint32_t>(time.tv_nsec);
+  };
+  struct statx& told = answer.attributes;
+  told.stx_mask = STATX_BASIC_STATS | (created_ms != 0 ? STATX_BTIME : 0);
+  told.stx_blksize = static_cast<uint32_t>(basic.st_blksize);
+  told.stx_nlink = static_cast<uint32_t>(basic.st_nlink);
+  told.stx_uid = basic.st_uid;
+  told.stx_gid = basic.st_gid;
+  told.stx_mode = static_cast<uint16_t>(basic.st_mode);
+  told.stx_ino = basic.st_ino;
+  told.stx_size = static_cast<uint64_t>(basic.st_size);
+  told.stx_blocks = static_cast<uint64_t>(basic.st_blocks);
+  told.stx_rdev_major = major(basic.st_rdev);
+  told.stx_rdev_minor = minor(basic.st_rdev);
+  set(told.stx_atime, basic.st_atim);
+  set(told.stx_mtime, basic.st_mtim);
+  set(told.stx_ctime, basic.st_ctim);
+  set(told.stx_btime, timespec_of(created_ms, 0));
+  return answer;
 }
 
 void forget_node(fuse_req_t request, fuse_ino_t node, uint64_t answers) {
@@ -202,7 +254,10 @@ bool is_of_mounter(const FuseCall& call) {
 }
 
 Answered get_xattr(FuseCall call, std::string name, size_t size) {
-  if (name == kDrainXattr && is_of_mounter(call)) call.system.drain();
+  if (name == kDrainXattr && is_of_mounter(call)) {
+    call.system.drain();
+    if (call.device.follower) call.device.follower->pause();
+  }
   if (name == kStatusXattr || name == kDrainXattr)
     co_return call.answer_value(call.device.status(), size);
   // The kernel asks for the access list of each directory in a path.
@@ -279,6 +334,10 @@ Result<void> FuseCall::answer_entry(const Result<InodeView>& view) const {
 Result<void> FuseCall::answer_attributes(const InodeView& view) const {
   struct stat attributes = stat_of(view.info);
   attributes.st_ino = node;
+  if (is_statx) {
+    const StatxAnswer answer = statx_answer(attributes, view.info.created_ms, view.lasts);
+    return sent(fuse_reply_buf(request, reinterpret_cast<const char*>(&answer), sizeof answer));
+  }
   return sent(fuse_reply_attr(request, &attributes, seconds_of(view.lasts)));
 }
 

@@ -5,7 +5,6 @@
 #include <array>
 
 #include "actors/mount/fuse_call.h"
-#include "actors/mount/processes.h"
 
 namespace dfs::mount {
 
@@ -13,13 +12,7 @@ namespace {
 
 // A notice about pages may wait for a read or a write of its file. That write may wait for a notice
 // about its append. A notice about a name may wait for any call in its directory.
-enum LaneKind : uint8_t { kPagesOfFile, kAppendsOfFile, kNamesInDirectory, kThreadOfProgram };
-
-constexpr Duration kLookPause = std::chrono::milliseconds(1);
-// Another thread of the program may hold the lock of its memory while it waits for this mount.
-constexpr Duration kLookWaitMax = std::chrono::seconds(5);
-constexpr size_t kLooksAtThreadMax = 64;  // at once
-constexpr int kLooksAtProgramMax = 1000;
+enum LaneKind : uint8_t { kPagesOfFile, kAppendsOfFile, kNamesInDirectory };
 
 // The function of libfuse for this has other arguments in each version. A kernel that does not know
 // the flag ignores it.
@@ -111,36 +104,6 @@ void FuseDevice::drop_listing(Ino directory) {
 Task<void> FuseDevice::drop_listing_now(Ino directory) {
   DFS_AWAIT(drop_pages(id_of(directory), {}));
   dropping_listings_.erase(directory);
-}
-
-Task<SystemCall> FuseDevice::call_of(uint32_t pid, Trail trail) {
-  const LaneThreads::LaneId lane{kThreadOfProgram, pid};
-  for (int looks = 0; looks < kLooksAtProgramMax; ++looks) {
-    if (looks_.works_in(lane) >= kLooksAtThreadMax) break;
-    const auto found = std::make_shared<std::optional<SystemCall>>();
-    Completion<bool> ended;
-    const Bus::TimerId timer = bus_.after(kLookWaitMax, [fire = ended.fire()] { fire(false); });
-    looks_.start(
-        lane, [found, pid, trail] { *found = call_of_program(pid, trail); },
-        [fire = ended.fire()] { fire(true); });
-    const bool in_time = co_await ended;
-    bus_.cancel(timer);
-    if (!in_time) {
-      bus_.log(Level::warn, "/proc does not answer", {{"pid", pid}});
-      break;
-    }
-    if (*found) co_return **found;
-    DFS_AWAIT(sleep(bus_, kLookPause));
-  }
-  co_return SystemCall::unknown;
-}
-
-std::vector<uint32_t> FuseDevice::groups_of(uint32_t pid) {
-  return groups_of_program(pid);
-}
-
-Credentials FuseDevice::credentials_of(uint32_t pid, uint32_t uid, uint32_t owner) {
-  return credentials_of_program(pid, uid, owner);
 }
 
 }  // namespace dfs::mount

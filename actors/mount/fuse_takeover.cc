@@ -20,6 +20,7 @@ bool needs_no_takeover(std::span<const char> message) {
       return name == kStatusXattr || name == kDrainXattr;
     }
     case FUSE_GETATTR:
+    case kStatxOpcode:
       return header.nodeid == FUSE_ROOT_ID;
     default:
       return header.opcode == FUSE_STATFS || header.opcode == FUSE_FORGET ||
@@ -40,6 +41,7 @@ void FuseDevice::inherit() {
     for (auto& [number, handle] : handles.files) files[number] = std::move(handle);
     directories = std::move(handles.directories);
   }
+  late_calls_.inherit();
   past.inherit();
   past_handles.inherit();
   takes_over_ = true;
@@ -58,6 +60,7 @@ void FuseDevice::take_over() {
     takes_over_ = false;
     taken_over_.notify();
     for (const uint64_t id : std::exchange(held_back_, {})) repeat(id);
+    if (follower && session_) follower->start();
   };
   past.is_whole_mount() ? go_on() : system.take_over(go_on);
 }

@@ -47,8 +47,16 @@ enum class SystemCall : uint8_t {
   fchown,
   fstatfs,
   rename,
-  write_no_append,  // pwritev2(2) with RWF_NOAPPEND
+  write_append,     // pwritev2(2) with RWF_APPEND
+  write_no_append,  // with RWF_NOAPPEND
   other,
+};
+
+enum class CallEffect : uint8_t {
+  unknown,
+  looks,  // stat(2) and its relatives: the program holds nothing afterwards
+  reads,  // it changes nothing, but the program may hold the inode afterwards
+  may_change,
 };
 
 // What a request of the kernel does not tell of the rights of its caller.
@@ -84,6 +92,10 @@ class Kernel {
 
   // `trail`: of the name that the thread looks up.
   virtual Task<SystemCall> call_of(uint32_t pid, Trail trail = {}) = 0;
+  // For a write. `may_be_async`: its thread need not wait for it.
+  virtual Task<SystemCall> write_of(uint32_t /*pid*/, bool /*may_be_async*/) {
+    co_return SystemCall::other;
+  }
   virtual std::vector<uint32_t> groups_of(uint32_t pid) = 0;
   // `uid` is that of the request.
   virtual Credentials credentials_of(uint32_t /*pid*/, uint32_t /*uid*/, uint32_t /*owner*/) {

@@ -38,6 +38,7 @@ KernelNames::Name* KernelNames::name_of(const CachedName& wanted) {
 }
 
 void KernelNames::unlist(Ino ino, const Inode& inode) {
+  directories_ -= size_t{inode.is_directory};
   for (const Name& name : inode.names) {
     const auto listed = present_.find(key_of(name.directory, name.text));
     if (listed == present_.end() || listed->second != ino) continue;
@@ -50,6 +51,7 @@ void KernelNames::note(Ino ino, Name& name) {
   if (notebook_ == nullptr || !notebook_->is_open()) return;
   const int64_t until = name.expires.time_since_epoch().count();
   NameNote noted{name.directory, name.text, ino, until, inodes_.at(ino).is_file};
+  noted.directory = inodes_.at(ino).is_directory;
   // A successor would not finish the expiry, so it must check a cached name for all threads.
   if (bus_.now() >= name.expires) noted.spared = name.spared;
   name.note = notebook_->write(noted);
@@ -67,7 +69,7 @@ std::vector<Ino> KernelNames::inherit() {
     NameNote& was = noted.value;
     Inode& inode = inodes_[was.ino];
     inode.answers = 1;
-    inode.is_file = was.file;
+    set_type(inode, was.file, was.directory);
     present_[key_of(was.in, was.name)] = was.ino;
     inode.names.push_back({was.in,
                            std::move(was.name),
@@ -78,20 +80,31 @@ std::vector<Ino> KernelNames::inherit() {
                            std::move(noted.note)});
     if (was.file && is_suspect(inode.names.back())) files.push_back(was.ino);
   }
+  was_full_ = true;  // nothing tells whether it was
   return files;
 }
 
+void KernelNames::set_type(Inode& inode, bool is_file, bool is_directory) {
+  directories_ += size_t{is_directory} - size_t{inode.is_directory};
+  inode.is_file = is_file;
+  inode.is_directory = is_directory;
+}
+
 // A full table drops the inodes whose names have expired.
-bool KernelNames::has_room(Ino ino) {
-  if (inodes_.size() < kInodesMax || inodes_.contains(ino)) return true;
+bool KernelNames::has_room(Ino ino, bool is_directory) {
+  const bool keeps = keeps_directories && directories_ < kKeptDirectoriesMax;
+  const auto is_full = [&] { return inodes_.size() - (keeps ? directories_ : 0) >= kInodesMax; };
+  if (!is_full() || (keeps && is_directory) || inodes_.contains(ino)) return true;
+  was_full_ = true;
   if (bus_.now() < next_sweep_) return false;
   next_sweep_ = bus_.now() + kSweepPause;
-  std::erase_if(inodes_, [this](const auto& each) {
-    if (is_cached(each.first)) return false;
+  if (keeps != keeps_directories) bus_.log(Level::warn, "too many directories; watchers miss some");
+  std::erase_if(inodes_, [&](const auto& each) {
+    if (is_cached(each.first) || (keeps && each.second.is_directory)) return false;
     unlist(each.first, each.second);
     return true;
   });
-  return inodes_.size() < kInodesMax;
+  return !is_full();
 }
 
 bool KernelNames::may_cache(Ino directory, const std::string& name, const InodeInfo& info) {
@@ -99,7 +112,7 @@ bool KernelNames::may_cache(Ino directory, const std::string& name, const InodeI
   const auto contended = contended_.find(key_of(directory, name));
   if (contended != contended_.end() && bus_.now() < contended->second) return false;
   const auto inode = inodes_.find(info.ino);
-  if (inode == inodes_.end()) return has_room(info.ino);
+  if (inode == inodes_.end()) return has_room(info.ino, info.type == FileType::directory);
   // With two cached names of one file, a rename between them would not reach the mount.
   if (info.type == FileType::file && has_cached_alias({directory, name, info.ino})) return false;
   std::vector<Name>& names = inode->second.names;
@@ -112,11 +125,10 @@ Duration KernelNames::add(Ino directory, const std::string& text, const InodeInf
   if (!may_cache(directory, text, info)) lasts = {};
   drop(directory, text);
   evicted_.forget(info.ino);
-  if (!has_room(info.ino)) return {};
+  if (!has_room(info.ino, info.type == FileType::directory)) return {};
   Inode& inode = inodes_[info.ino];
   ++inode.answers;
-  inode.is_file = info.type == FileType::file;
-  inode.is_directory = info.type == FileType::directory;
+  set_type(inode, info.type == FileType::file, info.type == FileType::directory);
   // The kernel has one name for a directory.
   for (const Name& other : inode.names) {
     if (info.type == FileType::directory && other.present) drop(other.directory, other.text);
@@ -198,6 +210,16 @@ void KernelNames::move(const At& from, const At& to, bool exchange) {
   if (exchange) place(other, std::move(other_name), from);
 }
 
+void KernelNames::follow_move(const At& from, const At& to) {
+  const Ino ino = find(from);
+  const Name* const former = name_of({from.in, std::string(last_name(from)), ino});
+  Name name;
+  if (former != nullptr) name.expires = former->expires;
+  drop(from.in, std::string(last_name(from)));
+  drop(to.in, std::string(last_name(to)));
+  place(ino, std::move(name), to);
+}
+
 void KernelNames::set_in_doubt(const At& at, bool in_doubt) {
   if (Name* const name = name_of({at.in, std::string(last_name(at)), find(at)})) {
     name->in_doubt = in_doubt;
@@ -231,6 +253,34 @@ std::optional<NameIn> KernelNames::name_of_inode(Ino ino) const {
   const auto present = std::ranges::find_if(inode->second.names, &Name::present);
   if (present == inode->second.names.end()) return std::nullopt;
   return NameIn{present->directory, present->text};
+}
+
+std::vector<NameIn> KernelNames::names_of(Ino ino) const {
+  std::vector<NameIn> present;
+  const auto inode = inodes_.find(ino);
+  if (inode == inodes_.end()) return present;
+  for (const Name& name : inode->second.names) {
+    if (name.present) present.push_back({name.directory, name.text});
+  }
+  return present;
+}
+
+std::vector<CachedName> KernelNames::all() const {
+  std::vector<CachedName> present;
+  for (const auto& [ino, inode] : inodes_) {
+    for (const Name& name : inode.names) {
+      if (name.present) present.push_back({name.directory, name.text, ino});
+    }
+  }
+  return present;
+}
+
+std::vector<Ino> KernelNames::directories() const {
+  std::vector<Ino> inos;
+  for (const auto& [ino, inode] : inodes_) {
+    if (inode.is_directory) inos.push_back(ino);
+  }
+  return inos;
 }
 
 Trail KernelNames::trail_of(Ino directory, std::string name) const {

@@ -22,13 +22,17 @@ class KernelNames {
   // The kernel must not cache names above these limits.
   static constexpr size_t kInodesMax = 128 * 1024;
   static constexpr size_t kNamesMax = 16;  // of one inode
+  static constexpr size_t kKeptDirectoriesMax = 1024 * 1024;
   // So long after a name has expired, a call that followed it may still arrive.
   static constexpr Duration kLateCalls = std::chrono::seconds(5);
   // So long the kernel must not cache a name that another machine has changed.
   static constexpr Duration kContended = std::chrono::seconds(2);
 
-  explicit KernelNames(const Bus& bus, Notebook* notebook = nullptr)
-      : bus_(bus), notebook_(notebook) {}
+  explicit KernelNames(Bus& bus, Notebook* notebook = nullptr) : bus_(bus), notebook_(notebook) {}
+
+  // Directories stay until the kernel forgets them, and do not count as kInodesMax. Any of them may
+  // have a watcher.
+  bool keeps_directories = false;
 
   // Takes the names of a predecessor. Returns the regular files among them.
   std::vector<Ino> inherit();
@@ -50,6 +54,8 @@ class KernelNames {
   // This mount has changed names, and the kernel does the same in its cache.
   void remove(const At& at);
   void move(const At& from, const At& to, bool exchange);
+  // The same for the move of another client. A call may still have followed the former names.
+  void follow_move(const At& from, const At& to);
   // The heads may have applied a change of the name, and have not said so. add() ends the doubt.
   void set_in_doubt(const At& at, bool in_doubt);
 
@@ -61,6 +67,12 @@ class KernelNames {
   std::optional<NameIn> name_of_inode(Ino ino) const;
   Trail trail_of(Ino directory, std::string name) const;  // as far as the names are known
   bool has(Ino ino) const { return inodes_.contains(ino); }
+  bool may_have(Ino ino) const { return was_full_ || has(ino); }
+  bool is_directory(Ino ino) const { return has(ino) && inodes_.at(ino).is_directory; }
+  // These have the present names.
+  std::vector<NameIn> names_of(Ino ino) const;
+  std::vector<CachedName> all() const;
+  std::vector<Ino> directories() const;
   bool is_cached(Ino ino) const;
   bool has_cached_alias(const CachedName& name) const;
   bool may_be_below(Ino ino, Ino directory, Ino root) const;
@@ -105,19 +117,22 @@ class KernelNames {
   Name* name_of(const CachedName& name);
   bool is_suspect(const Name& name) const { return bus_.now() < name.expires + kLateCalls; }
   bool is_on_way(uint32_t pid, const Name& name) const;
-  bool has_room(Ino ino);
+  bool has_room(Ino ino, bool is_directory = false);
+  void set_type(Inode& inode, bool is_file, bool is_directory);
   void note(Ino ino, Name& name);
   std::pair<Ino, Name> take(const At& at);
   void place(Ino ino, Name name, const At& at);
   void unlist(Ino ino, const Inode& inode);
 
-  const Bus& bus_;
+  Bus& bus_;
   Notebook* const notebook_;
   std::unordered_map<Ino, Inode> inodes_;
   std::unordered_map<Key, Ino, KeyHash> present_;
   EvictedNames evicted_;
   std::map<Key, Instant> contended_;  // until then
   Instant next_sweep_;
+  size_t directories_ = 0;
+  bool was_full_ = false;
 };
 
 }  // namespace dfs::mount

@@ -78,6 +78,7 @@ Note MountedFile::retire() {
 // The commits of the predecessor have raised the version. The kernel knows of their size.
 void MountedFile::catch_up(const InodeInfo& info, AsOf as_of) {
   inherited_.clear();
+  has_other_writers = true;
   if (info.replaced > replaced_ && generation_->readers > 0) begin_generation();
   info_ = info;
   index_ = as_of.index;
@@ -142,6 +143,7 @@ void MountedFile::learn(const InodeInfo& info, AsOf as_of) {
   info_ = info;
   index_ = as_of.index;
   if (!written) return;
+  has_other_writers = true;
   note();
   slices.changed(info.version);
   pages.drop(longer);

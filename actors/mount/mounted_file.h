@@ -91,7 +91,8 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   size_t writers = 0;
   // Grows with lose_handles(). Handles and writes from before then fail.
   uint64_t lock_losses = 0;
-  bool has_locks = false;  // or programs wait for one
+  bool has_locks = false;          // or programs wait for one
+  bool has_other_writers = false;  // since the first open; so the kernel's size may be old
   Instant refreshed;
   KernelPages pages;
   SliceReader slices;

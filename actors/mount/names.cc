@@ -76,13 +76,18 @@ Task<Result<InodeView>> FileSystem::look_up(Who who, Ino directory, std::string 
   co_return view;
 }
 
-// The kernel may cache the name for a moment. So the heads check it with the call that follows.
-std::optional<InodeView> FileSystem::last_look_up(Ino directory, const std::string& name) {
+std::optional<InodeView> FileSystem::last_named(Ino directory, const std::string& name) {
+  if (!is_away()) return std::nullopt;
   std::optional<InodeView> view = last_attributes(kernel_names_.find_last({directory, "/" + name}));
-  if (!view || view->info.links == 0) return std::nullopt;
-  if (!kernel_names_.may_cache(directory, name, view->info)) return std::nullopt;
+  return view && view->info.links > 0 ? view : std::nullopt;
+}
+
+// The kernel must not cache the name: the next call that follows it may not only look.
+std::optional<InodeView> FileSystem::last_look_up(Ino directory, const std::string& name) {
+  std::optional<InodeView> view = last_named(directory, name);
+  if (!view) return std::nullopt;
   view->lasts = kLastAnswerLasts;
-  view->name_lasts = kernel_names_.add(directory, name, view->info, view->lasts);
+  kernel_names_.add(directory, name, view->info, Duration::zero());
   return view;
 }
 
@@ -120,7 +125,7 @@ Task<Result<InodeView>> FileSystem::make(Who who, MakeInode request) {
 // A new name often publishes a file or a directory. It must not be durable before the content is.
 // `ino` is 0 if the mount does not know what gets the name.
 Task<Result<void>> FileSystem::commit_before_naming(Ino ino) {
-  if (auto loss = unreported_.extract(ino)) co_return std::move(loss.mapped().error);
+  DFS_CO_CHECK(common_.unreported.take_for_naming(ino));
   const KnownInode* const known = common_.attributes.find(ino);
   const bool is_tree = known == nullptr || known->info.type == FileType::directory;
   std::vector<FilePointer> named;

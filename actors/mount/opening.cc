@@ -6,10 +6,6 @@
 
 namespace dfs::mount {
 
-namespace {
-constexpr size_t kUnreportedMax = 1024;
-}
-
 FileSystem::FilePointer FileSystem::find_file(Ino ino) const {
   const auto found = files_.find(ino);
   return found == files_.end() ? nullptr : found->second;
@@ -31,11 +27,7 @@ void FileSystem::retire_if_unused(const FilePointer& file) {
   if (file->handles > 0 || file->commits.has_work() || file->pages.drops()) return;
   if (locks_.has_work(ino) || refreshing_.contains(ino)) return;
   if (KnownInode* const known = common_.attributes.find(ino)) known->kept = file->pages.kept();
-  if (const Result<void> loss = file->commits.take_unreported(); !loss) {
-    if (unreported_.size() == kUnreportedMax) unreported_.erase(unreported_.begin());
-    unreported_.insert_or_assign(ino, Loss{loss.error(), common_.session.notebook.write(LossNote{
-                                                             ino, NotedError::of(loss.error())})});
-  }
+  common_.unreported.add(ino, file->commits.take_unreported());
   if (file->committed().links == 0 && kernel_names_.has(ino)) {
     kernel_names_.note_removed(file->committed());
   }
@@ -83,7 +75,7 @@ Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode m
   const FilePointer open = find_file(ino);
   // After ESTALE the kernel looks up the name, and gets the node of the present content.
   if (open && open->pages.node() != node) co_return posix_error(ESTALE);
-  if (mode.write) unreported_.erase(ino);
+  if (mode.write) common_.unreported.note_writer(ino);
   who.as.permit = std::move(list->permit);
   HandlePointer handle = handle_of(node, std::move(who.as), mode);
   handle->file().slices.learn(0, std::move(*list));

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <linux/capability.h>
+#include <sched.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -15,6 +16,7 @@
 
 #include "actors/mount/program_paths.h"
 #include "actors/mount/snapshot_names.h"
+#include "actors/mount/system_calls.h"
 #include "broker/proc_folder.h"
 #include "messages/caller.h"
 
@@ -29,15 +31,27 @@ std::string folder_of_program(uint32_t pid) {
   return has_own_numbers && pid != 0 ? "/proc/" + std::to_string(pid) : proc_folder_of(pid);
 }
 
-std::map<std::string, std::string> status_of(uint32_t pid) {
+std::vector<std::string> numbered_folders(const std::string& parent) {
+  std::vector<std::string> folders;
+  std::error_code gone;
+  for (std::filesystem::directory_iterator at(parent, gone), end; at != end; at.increment(gone)) {
+    if (std::isdigit(at->path().filename().c_str()[0]) != 0) folders.push_back(at->path());
+  }
+  return folders;
+}
+
+std::map<std::string, std::string> status_in(const std::string& process) {
   std::map<std::string, std::string> fields;
-  const std::string process = folder_of_program(pid);
   if (process.empty()) return fields;
   std::ifstream file(process + "/status");
   for (std::string name, value; std::getline(file, name, ':') && std::getline(file, value);) {
     fields[name] = value;
   }
   return fields;
+}
+
+std::map<std::string, std::string> status_of(uint32_t pid) {
+  return status_in(folder_of_program(pid));
 }
 
 uint64_t signals_in(const std::string& field) {
@@ -79,70 +93,6 @@ bool governs(const std::string& process, uint32_t owner) {
   return false;
 }
 
-// The headers of Debian 12 do not have these yet. They are the same on all processors.
-constexpr long kFchmodat2 = 452;
-constexpr long kSetxattrat = 463;
-constexpr long kRemovexattrat = 466;
-constexpr uint64_t kNoAppend = 0x20;
-
-using Arguments = std::array<uint64_t, 6>;
-
-// Of a call that makes a name: which arguments are its paths.
-struct PathArguments {
-  size_t made;
-  std::optional<size_t> linked = {};
-  bool after_directory = false;  // the argument before each path is the directory where it begins
-};
-
-std::optional<PathArguments> paths_of(long number) {
-  switch (number) {
-#ifdef SYS_mkdir
-    case SYS_mkdir:
-    case SYS_mknod:
-      return PathArguments{0};
-    case SYS_symlink:
-      return PathArguments{1};
-    case SYS_link:
-      return PathArguments{1, 0};
-#endif
-    case SYS_mkdirat:
-    case SYS_mknodat:
-      return PathArguments{1, {}, true};
-    case SYS_symlinkat:
-      return PathArguments{2, {}, true};
-    case SYS_linkat:
-      return PathArguments{3, 1, true};
-    default:
-      return std::nullopt;
-  }
-}
-
-// Of a call that makes its name only if that is free.
-std::optional<PathArguments> paths_if_free(long number, const Arguments& arguments) {
-  const auto if_creates = [&](PathArguments paths) {
-    return (arguments[paths.made + 1] & O_CREAT) != 0 ? std::optional(paths) : std::nullopt;
-  };
-  switch (number) {
-#ifdef SYS_open
-    case SYS_open:
-      return if_creates({0});
-    case SYS_creat:
-      return PathArguments{0};
-    case SYS_rename:
-      return PathArguments{1, 0};
-#endif
-    case SYS_openat:
-      return if_creates({1, {}, true});
-#ifdef SYS_renameat
-    case SYS_renameat:
-#endif
-    case SYS_renameat2:
-      return PathArguments{3, 1, true};
-    default:
-      return std::nullopt;
-  }
-}
-
 std::string text_at(const std::string& process, uint64_t address) {
   std::array<char, PATH_MAX + 1> text{};
   const int memory = ::open((process + "/mem").c_str(), O_RDONLY | O_CLOEXEC);
@@ -166,63 +116,20 @@ ProgramPath path_in(const std::string& process, const Arguments& arguments, size
   return {directory_of(process, start), text_at(process, arguments[at])};
 }
 
-SystemCall kind_of(long number, const Arguments& arguments) {
-  switch (number) {
-    case SYS_close:
-      return SystemCall::close;
-    case SYS_fstatfs:
-      return SystemCall::fstatfs;
-#ifdef SYS_rename
-    case SYS_rename:
-#endif
-#ifdef SYS_renameat
-    case SYS_renameat:
-#endif
-    case SYS_renameat2:
-      return SystemCall::rename;
-    case SYS_bind:
-      return SystemCall::not_repeated;
-    case SYS_pwritev2:
-      return (arguments[5] & kNoAppend) != 0 ? SystemCall::write_no_append : SystemCall::other;
-#ifdef SYS_chown
-    case SYS_chown:
-    case SYS_lchown:
-#endif
-    case SYS_fchownat:
-      return SystemCall::chown;
-    case SYS_fchown:
-      return SystemCall::fchown;
-#ifdef SYS_chmod
-    case SYS_access:
-    case SYS_chmod:
-    case SYS_lstat:
-    case SYS_stat:
-    case SYS_utime:
-    case SYS_utimes:
-#endif
-    case SYS_chdir:
-    case SYS_chroot:
-    case SYS_faccessat:
-    case SYS_faccessat2:
-    case SYS_fchmodat:
-    case SYS_lremovexattr:
-    case SYS_lsetxattr:
-    case SYS_removexattr:
-    case SYS_setxattr:
-    case SYS_truncate:
-    case kFchmodat2:
-      return SystemCall::by_path;
-    case SYS_newfstatat:  // fstat(3) calls these with an empty path
-      return (arguments[3] & AT_EMPTY_PATH) == 0 ? SystemCall::by_path : SystemCall::other;
-    case SYS_statx:
-      return (arguments[2] & AT_EMPTY_PATH) == 0 ? SystemCall::by_path : SystemCall::other;
-    case SYS_utimensat:  // without a path these work on a descriptor
-    case kSetxattrat:
-    case kRemovexattrat:
-      return arguments[1] != 0 ? SystemCall::by_path : SystemCall::other;
-    default:
-      return SystemCall::other;
-  }
+// The system call in which a thread sleeps.
+struct SeenCall {
+  enum State : uint8_t { hidden, running, known } state = hidden;
+  long number = 0;
+  Arguments arguments = {};
+};
+
+SeenCall call_in(const std::string& process) {
+  std::ifstream file(process + "/syscall");
+  std::string number;
+  if (file >> number && number == "running") return {SeenCall::running};
+  SeenCall call{SeenCall::known, std::strtol(number.c_str(), nullptr, 10)};
+  for (uint64_t& argument : call.arguments) file >> std::hex >> argument;
+  return file ? call : SeenCall();
 }
 
 }  // namespace
@@ -284,13 +191,11 @@ std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail) {
   std::map<std::string, std::string> status = status_of(pid);
   if (is_kernel_thread(status)) return SystemCall::not_repeated;
   if (is_between_programs(process)) return SystemCall::other;
-  std::ifstream file(process + "/syscall");
-  std::string number;
-  if (file >> number && number == "running") return std::nullopt;
-  Arguments arguments{};
-  for (uint64_t& argument : arguments) file >> std::hex >> argument;
-  if (!file) return SystemCall::unknown;
-  const long call = std::strtol(number.c_str(), nullptr, 10);
+  const SeenCall seen = call_in(process);
+  if (seen.state == SeenCall::running) return std::nullopt;
+  if (seen.state == SeenCall::hidden) return SystemCall::unknown;
+  const long call = seen.number;
+  const Arguments& arguments = seen.arguments;
   if (trail.empty()) return kind_of(call, arguments);
   if (trail.front() == kByTimeName && (call == SYS_newfstatat || call == SYS_statx) &&
       ends_below(trail, 3, path_in(process, arguments, 1, true))) {
@@ -304,6 +209,42 @@ std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail) {
   };
   return place_look_up(trail, path(paths->made),
                        paths->linked ? path(*paths->linked) : ProgramPath());
+}
+
+// A thread that writes is not inside execve(2), and no other thread gets there before it has ended.
+// The writer is about to sleep, so a short wait is enough most times.
+std::optional<SystemCall> write_of_program(uint32_t pid) {
+  constexpr int kYieldsMax = 16;
+  const std::string process = folder_of_program(pid);
+  SeenCall seen = process.empty() ? SeenCall() : call_in(process);
+  for (int yields = 0; seen.state == SeenCall::running; seen = call_in(process)) {
+    if (++yields > kYieldsMax) return std::nullopt;
+    ::sched_yield();
+  }
+  return seen.state == SeenCall::known ? kind_of(seen.number, seen.arguments) : SystemCall::unknown;
+}
+
+std::optional<CallEffect> effect_of_program(uint32_t pid) {
+  const std::string process = folder_of_program(pid);
+  std::map<std::string, std::string> status = status_of(pid);
+  if (status.empty() || is_kernel_thread(status)) return CallEffect::unknown;
+  if (is_between_programs(process)) return CallEffect::reads;
+  const SeenCall seen = call_in(process);
+  if (seen.state == SeenCall::running) return std::nullopt;
+  return seen.state == SeenCall::known ? effect_of(seen.number, seen.arguments)
+                                       : CallEffect::unknown;
+}
+
+std::vector<uint32_t> blocked_threads() {
+  std::vector<uint32_t> blocked;
+  for (const std::string& process : numbered_folders("/proc")) {
+    for (const std::string& thread : numbered_folders(process + "/task")) {
+      if (!status_in(thread)["State"].contains('D')) continue;
+      const int64_t pid = pid_of_proc_folder("/proc" + thread.substr(thread.rfind('/')));
+      if (pid != 0) blocked.push_back(static_cast<uint32_t>(pid));
+    }
+  }
+  return blocked;
 }
 
 }  // namespace dfs::mount

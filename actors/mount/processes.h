@@ -22,5 +22,10 @@ Credentials credentials_of_program(uint32_t pid, uint32_t uid, uint32_t owner);
 // Nothing if the thread has not begun to sleep yet. It needs no lock that this thread holds. But it
 // may wait for another thread of the program.
 std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail);
+// The same, and faster, for a thread whose write(2) waits for the mount.
+std::optional<SystemCall> write_of_program(uint32_t pid);
+std::optional<CallEffect> effect_of_program(uint32_t pid);
+// The threads of the machine that wait in the kernel where no signal reaches them, as for a lock.
+std::vector<uint32_t> blocked_threads();
 
 }  // namespace dfs::mount

@@ -16,19 +16,24 @@ Task<Result<void>> FileSystem::sync_directory(Ino directory) {
       written.emplace_back(file, file->commits.failures());
     }
   }
-  const auto is_inside = [&](const FilePointer& file) {
-    return directory == root() || kernel_names_.may_be_below(file->ino(), directory, root());
+  const auto is_inside = [&](Ino file) {
+    return directory == root() || kernel_names_.may_be_below(file, directory, root());
   };
   for (const auto& each : written) {
     const FilePointer file = each.first;
-    DFS_AWAIT(is_inside(file) ? file->commit_all() : file->commit_unless_stuck());
+    DFS_AWAIT(is_inside(file->ino()) ? file->commit_all() : file->commit_unless_stuck());
   }
   DFS_AWAIT_OK(common_.heads.barrier());
   const Result<void> lost = common_.heads.losses.state_at(directory);
   if (!lost) DFS_AWAIT(common_.heads.rescuer.settle());
   DFS_CO_CHECK(lost);
+  for (const auto& [ino, file] : files_) {
+    if (file->writers == 0) common_.unreported.add(ino, file->commits.take_unreported());
+  }
+  DFS_CO_CHECK(common_.unreported.take_for_directory(is_inside));
   for (const auto& [file, failures] : written) {
-    if (file->commits.failures() != failures && is_inside(file)) co_return file->commits.failure();
+    const bool has_lost = file->commits.failures() != failures;
+    if (has_lost && is_inside(file->ino())) co_return file->commits.failure();
   }
   co_return Result<void>();
 }

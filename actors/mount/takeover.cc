@@ -24,9 +24,7 @@ InheritedHandles FileSystem::inherit(uint32_t restarts) {
     learn(removed.value.info, {});
     kernel_names_.note_removed(removed.value.info);
   }
-  for (auto& loss : notebook.inherit<LossNote>()) {
-    unreported_[loss.value.ino] = {loss.value.error.error(), std::move(loss.note)};
-  }
+  common_.unreported.inherit();
   inherit_files();
   locks_.inherit(files_);
   return {inherit_handles(), inherit_directories()};

@@ -50,6 +50,9 @@ class WaitingCalls {
   void interrupt(uint64_t id);
   void set_sleeps(uint64_t id, bool sleeps);
   void set_stand_in(uint64_t id, std::function<bool()> stand_in);
+  // Runs a further flow of the call. It ends with the call.
+  void add_flow(uint64_t id, Task<void> flow) { calls_.at(id)->scope.spawn(std::move(flow)); }
+  void look_soon() { look_after(Duration::zero()); }  // at the stand-ins
   void fail_all(int error);
   std::vector<WaitingCall> list() const;
 

@@ -21,47 +21,63 @@ struct FlagChange {
   uint64_t cleared = 0;
 };
 
-constexpr uint64_t kAtimeFlags = MS_NOATIME | MS_RELATIME | MS_STRICTATIME;
+const std::map<std::string, FlagChange> kFlagOptions = {{"ro", {MS_RDONLY}},
+                                                        {"rw", {0, MS_RDONLY}},
+                                                        {"nosuid", {MS_NOSUID}},
+                                                        {"suid", {0, MS_NOSUID}},
+                                                        {"nodev", {MS_NODEV}},
+                                                        {"dev", {0, MS_NODEV}},
+                                                        {"noexec", {MS_NOEXEC}},
+                                                        {"exec", {0, MS_NOEXEC}},
+                                                        {"sync", {MS_SYNCHRONOUS}},
+                                                        {"async", {0, MS_SYNCHRONOUS}},
+                                                        {"dirsync", {MS_DIRSYNC}},
+                                                        {"nosymfollow", {MS_NOSYMFOLLOW}},
+                                                        {"symfollow", {0, MS_NOSYMFOLLOW}}};
 
-const std::map<std::string, FlagChange> kFlagOptions = {
-    {"ro", {MS_RDONLY}},
-    {"rw", {0, MS_RDONLY}},
-    {"nosuid", {MS_NOSUID}},
-    {"suid", {0, MS_NOSUID}},
-    {"nodev", {MS_NODEV}},
-    {"dev", {0, MS_NODEV}},
-    {"noexec", {MS_NOEXEC}},
-    {"exec", {0, MS_NOEXEC}},
-    {"sync", {MS_SYNCHRONOUS}},
-    {"async", {0, MS_SYNCHRONOUS}},
-    {"dirsync", {MS_DIRSYNC}},
-    {"nosymfollow", {MS_NOSYMFOLLOW}},
-    {"symfollow", {0, MS_NOSYMFOLLOW}},
-    {"lazytime", {MS_LAZYTIME}},
-    {"nolazytime", {0, MS_LAZYTIME}},
-    {"noatime", {MS_NOATIME, kAtimeFlags}},
-    {"atime", {0, MS_NOATIME}},
-    {"relatime", {MS_RELATIME, kAtimeFlags}},
-    {"norelatime", {0, MS_RELATIME}},
-    {"strictatime", {MS_STRICTATIME, kAtimeFlags}},
-    {"nostrictatime", {0, MS_STRICTATIME}},
-    {"nodiratime", {MS_NODIRATIME}},
-    {"diratime", {0, MS_NODIRATIME}}};
-
-const std::set<std::string> kOptionsWithoutEffect = {
+// Each mount does what these ask for, or they are not meant for it.
+const std::set<std::string> kFulfilledOptions = {
     // For mount(8) and systemd.
     "", "defaults", "auto", "noauto", "_netdev", "nofail", "user", "nouser", "users", "nousers",
-    "owner", "noowner", "group", "nogroup", "comment", "helper", "uhelper",
-    // FUSE has no use for these.
-    "iversion", "noiversion", "mand", "nomand", "silent", "loud",
+    "owner", "noowner", "group", "nogroup", "comment", "helper", "uhelper", "silent", "loud",
     // A remount repeats these from the mount table.
     "user_id", "group_id", "rootmode", "seclabel",
-    // Other FUSE file systems need these. A mount does what they ask for, or tunes that itself.
-    "acl", "user_xattr", "nonempty", "use_ino", "readdir_ino", "hard_remove", "atomic_o_trunc",
-    "big_writes", "large_read", "max_read", "max_write", "max_readahead", "max_background",
-    "congestion_threshold", "async_read", "sync_read", "splice_read", "splice_write", "splice_move",
-    "no_splice_read", "no_splice_write", "no_splice_move", "kernel_cache", "auto_cache",
-    "noauto_cache", "intr", "nointr", "reconnect", "auto_unmount", "fsname", "subtype", "blksize"};
+    // Of the kernel.
+    "noatime", "norelatime", "nostrictatime", "nodiratime", "nolazytime", "noiversion", "nomand",
+    // Other FUSE file systems need these.
+    "acl", "user_xattr", "nonempty", "use_ino", "readdir_ino", "hard_remove", "big_writes",
+    "large_read", "async_read", "no_splice_read", "no_splice_write", "no_splice_move", "auto_cache",
+    "reconnect"};
+
+constexpr const char* kNoAccessTimes = "reads never set the access time";
+constexpr const char* kTunesItself = "the mount tunes that itself";
+// With the reason.
+const std::map<std::string, const char*> kIgnoredOptions = {
+    {"atime", kNoAccessTimes},
+    {"diratime", kNoAccessTimes},
+    {"relatime", kNoAccessTimes},
+    {"strictatime", kNoAccessTimes},
+    {"lazytime", "each new time is stored with its change"},
+    {"iversion", "FUSE does not have it"},
+    {"mand", "all locks are advisory"},
+    {"auto_unmount", "a dead mount stays until you unmount it"},
+    {"fsname", "the mount table shows zdfs:/PATH"},
+    {"subtype", "the mount table shows fuse.zdfs"},
+    {"intr", "only a signal that ends the program ends its call"},
+    {"nointr", "a signal that ends the program ends its call"},
+    {"atomic_o_trunc", kTunesItself},
+    {"blksize", kTunesItself},
+    {"congestion_threshold", kTunesItself},
+    {"kernel_cache", kTunesItself},
+    {"max_background", kTunesItself},
+    {"max_read", kTunesItself},
+    {"max_readahead", kTunesItself},
+    {"max_write", kTunesItself},
+    {"noauto_cache", kTunesItself},
+    {"splice_move", kTunesItself},
+    {"splice_read", kTunesItself},
+    {"splice_write", kTunesItself},
+    {"sync_read", kTunesItself}};
 
 const std::set<std::string> kLabelOptions = {"context", "fscontext", "defcontext", "rootcontext"};
 const std::set<std::string> kOwnerOptions = {"uid", "gid", "umask", "fmask", "dmask"};
@@ -102,8 +118,17 @@ bool add_kernel_option(const std::string& option, KernelOptions& kernel) {
 
 Result<void> add_mount_option(std::string option, MountArguments& arguments) {
   const std::string name = option.substr(0, option.find('='));
-  if (kOptionsWithoutEffect.contains(name) || name.starts_with("x-") || name.starts_with("X-") ||
+  if (kFulfilledOptions.contains(name) || name.starts_with("x-") || name.starts_with("X-") ||
       add_kernel_option(option, arguments.kernel)) {
+    return {};
+  }
+  // A job that removes unused files would remove those in use.
+  if (name == "strictatime" && !arguments.sloppy) {
+    return Error{Code::usage, std::string("strictatime does not work: ") + kNoAccessTimes +
+                                  "; leave it out, and let programs call touch -a"};
+  }
+  if (const auto ignored = kIgnoredOptions.find(name); ignored != kIgnoredOptions.end()) {
+    arguments.ignored.push_back(name + ": " + ignored->second);
     return {};
   }
   if (option == "remount") {

@@ -28,12 +28,14 @@ struct MountArguments {
   std::vector<std::string> places;    // the source and DIR
   std::vector<std::string> settings;  // as flags: "--broker=tcp://head:7000"
   KernelOptions kernel;
+  std::vector<std::string>
+      ignored;  // options, each with the reason: "mand: all locks are advisory"
   bool remount = false;
   bool fake = false;    // -f: check, and mount nothing
   bool sloppy = false;  // -s: an unknown option is no error
 };
 
-// Sorts the options: those of the kernel, those without an effect here, and settings.
+// Sorts the options: those of the kernel, those that a mount ignores, and settings.
 Result<MountArguments> read_mount_arguments(const std::vector<std::string>& words);
 
 // mount(8) takes `suid` and `dev` for defaults, and does not pass them to its helper. This finds

@@ -11,6 +11,7 @@
 #include <array>
 #include <cstring>
 #include <iostream>
+#include <ranges>
 
 #include "cli/local/mount_table.h"
 #include "cli/terminal/programs.h"
@@ -24,6 +25,14 @@ struct KernelRequest {
   std::string directory;
   uint64_t flags = 0;
   std::string more = {};  // options of FUSE, each after a comma
+  std::vector<std::string> labels = {};
+  bool takes_echoes = false;  // only the mount is read-only, and not its file system
+
+  std::string all_options() const {
+    std::string all = more;
+    for (const std::string& label : labels) all += "," + label;
+    return all;
+  }
 };
 
 // For a remount of the type fuse.zdfs, mount(8) runs mount.fuse.zdfs, or else mount.fuse, which
@@ -86,7 +95,6 @@ Descriptor receive_descriptor(int socket) {
   return Descriptor(descriptor);
 }
 
-// fusermount3 3.14 refuses the flags about access times. They change nothing in a mount.
 std::string options_for_fusermount(const KernelRequest& request) {
   constexpr std::array<std::pair<uint64_t, const char*>, 5> kWords = {
       {{MS_RDONLY, ",ro"},
@@ -94,7 +102,7 @@ std::string options_for_fusermount(const KernelRequest& request) {
        {MS_SYNCHRONOUS, ",sync"},
        {MS_DIRSYNC, ",dirsync"},
        {MS_NOSYMFOLLOW, ",nosymfollow"}}};
-  std::string options = "noatime,subtype=" + subtype_here() + request.more;
+  std::string options = "noatime,subtype=" + subtype_here() + request.all_options();
   for (const auto& [flag, word] : kWords) options += (request.flags & flag) != 0 ? word : "";
   if ((request.flags & MS_NOSUID) == 0) options += ",suid";
   if ((request.flags & MS_NODEV) == 0) options += ",dev";
@@ -127,6 +135,35 @@ Result<Descriptor> mount_as_user(const KernelRequest& request) {
   return connection;
 }
 
+// mount(2) would make the file system read-only too. A second call for the mount alone would come
+// too late for the copies that other namespaces have got meanwhile.
+bool mount_only_read_only(const KernelRequest& request, const std::string& data) {
+  const Descriptor context(::fsopen("fuse", FSOPEN_CLOEXEC));
+  std::vector<std::string> options = request.labels;
+  for (std::string& label : options) std::erase(label, '"');
+  options.append_range(std::array{"source=" + request.source, "subtype=" + subtype_here()});
+  for (const auto each : std::views::split(data, ',')) options.emplace_back(std::string_view(each));
+  for (const std::string& option : options) {
+    const size_t sign = option.find('=');
+    const char* const value = sign == option.npos ? nullptr : option.c_str() + sign + 1;
+    if (::fsconfig(context.get(), value != nullptr ? FSCONFIG_SET_STRING : FSCONFIG_SET_FLAG,
+                   option.substr(0, sign).c_str(), value, 0) != 0) {
+      return false;
+    }
+  }
+  if (::fsconfig(context.get(), FSCONFIG_CMD_CREATE, nullptr, nullptr, 0) != 0) return false;
+  constexpr std::array<std::pair<uint64_t, unsigned>, 4> kAttributes = {
+      {{MS_NOSUID, MOUNT_ATTR_NOSUID},
+       {MS_NODEV, MOUNT_ATTR_NODEV},
+       {MS_NOEXEC, MOUNT_ATTR_NOEXEC},
+       {MS_NOSYMFOLLOW, MOUNT_ATTR_NOSYMFOLLOW}}};
+  unsigned attributes = MOUNT_ATTR_RDONLY | MOUNT_ATTR_NOATIME;
+  for (const auto& [flag, each] : kAttributes) attributes |= (request.flags & flag) != 0 ? each : 0;
+  const Descriptor made(::fsmount(context.get(), FSMOUNT_CLOEXEC, attributes));
+  return made.is_open() && ::move_mount(made.get(), "", AT_FDCWD, request.directory.c_str(),
+                                        MOVE_MOUNT_F_EMPTY_PATH) == 0;
+}
+
 Result<Descriptor> mount_connection(const KernelRequest& request) {
   Descriptor connection(::open("/dev/fuse", O_RDWR | O_CLOEXEC));
   if (!connection.is_open()) {
@@ -135,10 +172,14 @@ Result<Descriptor> mount_connection(const KernelRequest& request) {
   }
   const std::string data = "fd=" + std::to_string(connection.get()) +
                            ",rootmode=40000,user_id=" + std::to_string(::getuid()) +
-                           ",group_id=" + std::to_string(::getgid()) + request.more;
+                           ",group_id=" + std::to_string(::getgid());
+  if (request.takes_echoes) {
+    if (mount_only_read_only(request, data + request.more)) return connection;
+    return local_error("the kernel does not mount", request.directory, errno);
+  }
   const std::string type = "fuse." + subtype_here();
   if (::mount(request.source.c_str(), request.directory.c_str(), type.c_str(), request.flags,
-              data.c_str()) == 0) {
+              (data + request.all_options()).c_str()) == 0) {
     return connection;
   }
   if (errno == EPERM) return mount_as_user(request);
@@ -149,7 +190,8 @@ Result<Descriptor> mount_connection(const KernelRequest& request) {
 
 mount::Attachment MountPoint::attachment() {
   return {options_.checks_rights(), options_.allow_root && !options_.allow_other,
-          [this](const mount::MountTerms& terms) { return attach(terms); }};
+          [this](const mount::MountTerms& terms) { return attach(terms); },
+          [this] { return uint64_t{device_}; }};
 }
 
 void MountPoint::inherit(Descriptor connection, dev_t device) {
@@ -170,10 +212,14 @@ Result<int> MountPoint::attach(const mount::MountTerms& terms) {
   // No other user ever gets in without the checks of the kernel.
   if (terms.serves_all_users || options_.checks_rights()) request.more += ",default_permissions";
   if (terms.serves_all_users || options_.lets_others_in()) request.more += ",allow_other";
-  // Without SELinux the kernel refuses labels. mount(8) drops them too.
-  if (::access("/sys/fs/selinux/enforce", F_OK) == 0) {
-    for (const std::string& label : options_.labels) request.more += "," + label;
+  request.labels = options_.labels;
+  const bool is_read_only = (request.flags & MS_RDONLY) != 0;
+  if (terms.has_echoes && ::geteuid() != 0 && (is_read_only || options_.checks_rights())) {
+    return Error{Code::usage,
+                 "only root can have notify on a mount that is read-only, or has allow_other, "
+                 "allow_root or default_permissions; leave one out, or mount as root"};
   }
+  request.takes_echoes = terms.has_echoes && is_read_only;
   DFS_VALUE(connection_, mount_connection(request));
   device_ = device_behind(open_place(directory_));
   return copy_of_connection();

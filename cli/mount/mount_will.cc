@@ -53,6 +53,7 @@ struct WrittenWill {
     visit("log_file", options.log_file);
     visit("foreground", options.foreground);
     visit("device", self.will.device);
+    visit("notify", options.settings.notify);
   }
 };
 

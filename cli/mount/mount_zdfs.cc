@@ -11,6 +11,7 @@
 #include "broker/runtime/process.h"
 #include "cli/command_line.h"
 #include "cli/local/client_file.h"
+#include "cli/local/mount_question.h"
 #include "cli/local/mount_table.h"
 #include "cli/mount/keeper_link.h"
 #include "cli/mount/libraries.h"
@@ -52,6 +53,7 @@ void add_mount_settings(Settings& settings, MountOptions& options, std::string& 
   settings.add("write-back", mount.write_back,
                "changes are durable after about 1 s, or at fsync; needs leases");
   settings.add("snapshots", mount.snapshots, "each directory has a hidden .snapshots");
+  settings.add("notify", mount.notify, "inotify reports the changes of other machines and doors");
   settings.add("at", moment, "mount the past, for reading: a snapshot, a time or a log entry");
   settings.add("log-file", options.log_file,
                "log of a mount in the background; default: in ticket-dir");
@@ -66,6 +68,7 @@ Result<void> choose_moment(const std::string& text, mount::MountSettings& settin
   if (settings.write_back) {
     return Error{Code::usage, "nothing is written to a mount of the past; leave write-back out"};
   }
+  if (settings.notify) return Error{Code::usage, "the past does not change; leave notify out"};
   DFS_VALUE(settings.at, parse_moment_or_snapshot(text, wall_ms()));
   return {};
 }
@@ -134,22 +137,52 @@ Result<bool> check_places(const std::vector<std::string>& places, mount::MountSe
   return false;
 }
 
+void name_ignored(const std::string& option) {
+  std::cerr << "mount.zdfs: ignores the option " << printable(option) << std::endl;
+}
+
 void drop_unknown_settings(const CLI::App& app, std::vector<std::string>& settings) {
   std::erase_if(settings, [&](const std::string& flag) {
     const std::string name = flag.substr(0, flag.find('='));
     if (!name.starts_with("--") || app.get_option_no_throw(name) != nullptr) return false;
-    std::cerr << "mount.zdfs: ignores the option " << printable(name.substr(2)) << std::endl;
+    name_ignored(name.substr(2));
     return true;
   });
 }
 
-// mount(8) repeats the whole line of fstab. Its settings are for a new process, and stay unused.
+// Settings belong to the process, so only a new mount takes them.
+void name_unused_settings(const MountArguments& arguments) {
+  for (const std::string& flag : arguments.settings) {
+    name_ignored(flag.substr(0, flag.find('=')).substr(flag.find_first_not_of('-')) +
+                 ": the running mount keeps its settings");
+  }
+}
+
+Result<void> check_flags(const KernelOptions& kernel, bool write_back) {
+  if (!write_back || (kernel.flags & (MS_SYNCHRONOUS | MS_DIRSYNC)) == 0) return {};
+  return Error{Code::usage, "write-back does not work with sync or dirsync; leave one out"};
+}
+
+Result<void> check_remount(const LocalMount& mounted, const KernelOptions& kernel) {
+  const Result<mount::MountStatus> status = ask_mount(mounted.directory, mount::kStatusXattr);
+  if (!status) return {};
+  if (status->notify && (kernel.flags & MS_RDONLY) != 0) {
+    return Error{Code::usage, "a read-only remount would end notify; unmount, and mount with ro"};
+  }
+  return check_flags(kernel, status->write_back);
+}
+
+// mount(8) repeats the whole line of fstab.
 int run_remount(MountArguments& arguments) {
   const std::string& directory = arguments.places[1];
   const auto mounted = mount_behind(directory);
   if (!mounted) {
     return refuse_mount({Code::not_found, directory + " has no mount of ZDFS; leave out remount"});
   }
+  if (const auto possible = check_remount(*mounted, arguments.kernel); !possible) {
+    return refuse_mount(possible.error());
+  }
+  name_unused_settings(arguments);
   if (arguments.fake) return kExitOk;
   recover_trust(calling_mount_command(), mounted->directory, arguments);
   const Result<void> done = remount(mounted->directory, arguments.kernel);
@@ -198,6 +231,12 @@ int run_mount(const std::vector<std::string>& words) {
     for (const std::string& file : all_libraries()) std::cout << file << std::endl;
     return kExitOk;
   }
+  std::ranges::for_each(arguments->ignored, name_ignored);
+  if (::access("/sys/fs/selinux/enforce", F_OK) != 0) {
+    for (const std::string& label : std::exchange(arguments->kernel.labels, {})) {
+      name_ignored(label.substr(0, label.find('=')) + ": this machine has no SELinux");
+    }
+  }
   const bool has_places = arguments->places.size() == 2;
   if (arguments->remount && has_places) return run_remount(*arguments);
   if (const auto complete = complete_client_settings(settings); !complete) {
@@ -218,16 +257,20 @@ int run_mount(const std::vector<std::string>& words) {
         {Code::usage,
          "name a path of the cluster and a directory: mount.zdfs zdfs:/PATH DIR [-o OPTIONS]"});
   }
-  const bool syncs = (arguments->kernel.flags & (MS_SYNCHRONOUS | MS_DIRSYNC)) != 0;
-  if (options.settings.write_back && (syncs || !options.settings.leases)) {
-    return refuse_mount({Code::usage, std::string("write-back does not work with ") +
-                                          (syncs ? "sync or dirsync" : "leases=off") +
-                                          "; leave one out"});
+  if (const auto fit = check_flags(arguments->kernel, options.settings.write_back); !fit) {
+    return refuse_mount(fit.error());
+  }
+  if (options.settings.write_back && !options.settings.leases) {
+    return refuse_mount({Code::usage, "write-back does not work with leases=off; leave one out"});
   }
   if (const auto chosen = choose_moment(moment, options.settings); !chosen)
     return refuse_mount(chosen.error());
   const Result<bool> mounted = check_places(arguments->places, options.settings);
   if (!mounted) return refuse_mount(mounted.error());
+  if (*mounted) {
+    std::cerr << "mount.zdfs: " << printable(arguments->places[1])
+              << " has this mount already, and keeps its options" << std::endl;
+  }
   if (*mounted || arguments->fake) return kExitOk;
   if (const auto placed = place_own_files(context.options, options); !placed)
     return refuse_mount(placed.error());

@@ -63,8 +63,8 @@ class TwoMountsGenerator(Generator):
                                   self.replace_under_reader: 1}
 
     def write_flags(self, against_open: str) -> str:
-        """RWF_APPEND and RWF_NOAPPEND depend on the size that the own machine knows."""
-        return self.one_of("", "", "", "RWF_DSYNC")
+        """Only the system call tells the mount of RWF_APPEND and RWF_NOAPPEND."""
+        return super().write_flags(against_open if SHOWS_SYSTEM_CALLS else "")
 
     def begin_move(self) -> Calls:
         """Few promises hold for a file that was replaced or has uncommitted writes. So neither

@@ -3,17 +3,19 @@ import os
 import sys
 
 from context import Context
-from marks import about_failures, shows
+from marks import about_failures, mostly_waits, shows
 from mounting import need_fuse
 from support import ROOT, Failed, test
 
 sys.path.append(os.path.join(ROOT, "tests"))
+from differential.cut_off import CutOff  # noqa: E402
 from differential.growing_mappings import GrowingMappings  # noqa: E402
 from differential.no_space import NoSpace  # noqa: E402
 from differential.one_mount import OneMount  # noqa: E402
 from differential.runner import Mode, Runner  # noqa: E402
 from differential.shared_log import SharedLog  # noqa: E402
 from differential.two_mounts import TwoMounts  # noqa: E402
+from differential.watched import Watched  # noqa: E402
 
 FULL_FACTOR = 20
 SHRINK_SECONDS = 30
@@ -40,6 +42,22 @@ def random_calls_on_a_mount_give_the_results_of_a_local_folder(t: Context) -> No
 @test
 def random_calls_of_two_mounts_dfsctl_and_s3_keep_the_promises(t: Context) -> None:
     run_seeds(t, TwoMounts, 15)
+
+
+@test
+def a_watcher_of_random_calls_on_other_mounts_ends_with_the_real_tree(t: Context) -> None:
+    run_seeds(t, Watched, 10)
+
+
+@test
+def a_watcher_of_random_calls_with_write_back_ends_with_the_real_tree(t: Context) -> None:
+    run_seeds(t, Watched, 5, write_back=True)
+
+
+@test
+@mostly_waits
+def random_calls_that_wait_out_a_cut_in_any_step_replace_no_later_work(t: Context) -> None:
+    run_seeds(t, CutOff, 2)
 
 
 @test

@@ -138,15 +138,15 @@ def mount_options_reach_the_kernel(t):
             ("defaults", "nosuid nodev noatime", ""), ("suid", "nodev", "nosuid"),
             ("dev", "nosuid", "nodev"), ("suid,dev,nosuid", "nosuid", "nodev"),
             ("ro,noexec,sync,dirsync", "ro noexec sync dirsync", ""),
-            ("lazytime,nosymfollow,nodiratime", "lazytime nosymfollow nodiratime", ""),
-            ("relatime", "relatime", "noatime"),
+            ("lazytime,nosymfollow,nodiratime", "nosymfollow", "lazytime"),
+            ("relatime", "noatime", "relatime"),
             ("iversion,silent,loud,mand,nofail,nostrictatime", "rw", ""),
             ("acl,user_xattr,nonempty,big_writes,max_read=131072,attr_timeout=0.5", "rw", "")):
         for command in ("mount -t zdfs", "mount.zdfs"):
             machine.run(f"{command} zdfs:/ m -o $O,{options}; ls m")
             machine.check_options(f"{command} -o {options}", present, absent)
             machine.run("dfsctl umount m")
-    machine.run("mount.zdfs zdfs:/ m -o $O,noexec,lazytime,strictatime,iversion", uid=NOBODY)
+    machine.run("mount.zdfs zdfs:/ m -o $O,noexec,lazytime,relatime,iversion", uid=NOBODY)
     machine.check_options("the mount of a user", "noexec nosuid nodev", "allow_other")
     check("only root" in machine.run("mount.zdfs / m -o remount,ro", 1, NOBODY).err, "a remount")
     machine.run("dfsctl umount m", uid=NOBODY)
@@ -159,12 +159,28 @@ def mount_options_reach_the_kernel(t):
     machine.run("""mount.zdfs -f zdfs:/ m -o $O,'context="system_u:object_r:nfs_t:s0:c1,c2"'""")
     told = machine.run("mount.zdfs -o entry_timeout=2,attr_timeout=0.25 --print-config").out
     check("250ms" in told, f"the shortest timeout in {told}")
-    for option, words in (("vers=3", "vers"), ("uid=7", "chown"), ("attr_timeout=x", "seconds")):
+    for option, words in (("vers=3", "vers"), ("uid=7", "chown"), ("attr_timeout=x", "seconds"),
+                          ("strictatime", "access time")):
         refused = machine.run(f"mount.zdfs zdfs:/ m -o $O,{option}", USAGE)
         check(words in refused.err, f"{option}: {refused.err}")
     machine.run("mount -s -t zdfs zdfs:/ m -o $O,vers=3,uid=7,hard,ro")
     machine.check_options("-s", "ro")
     machine.run("dfsctl umount m; mount.zdfs -s zdfs:/ m -o $O,patience=never", USAGE)
+
+
+@test
+def a_mount_names_each_option_that_it_does_not_obey(t):
+    machine = Machine(t)
+    ignored = "relatime lazytime mand auto_unmount max_read=4096 fsname=x kernel_cache".split()
+    told = machine.run(f"mount.zdfs zdfs:/ m -o $O,write-back,{','.join(ignored)}").err
+    check_equal([line.split()[4] for line in told.splitlines()],
+                [option.partition("=")[0] + ":" for option in ignored], told)
+    check("keeps its options" in machine.run("mount.zdfs zdfs:/ m -o $O,notify").err, "a second one")
+    check("patience" in machine.run("mount.zdfs / m -o remount,patience=9s").err, "a remount")
+    check("write-back" in machine.run("mount.zdfs / m -o remount,dirsync", USAGE).err, "dirsync")
+    machine.run("dfsctl umount m")
+    check_equal(machine.run("mount.zdfs -f / m -o $O,defaults,noatime,acl,_netdev").err, "", "others")
+    check("strictatime" in machine.run("mount.zdfs -sf / m -o $O,strictatime").err, "with -s")
 
 
 @test

@@ -45,7 +45,7 @@ FILES = """
     known_heads python_pools behind_proxies shared_with_me busy_gateways
     webdav_rules zip_readers gateway_threads
     s3_effects packs_on_the_wire mount_losses mount_present_rights
-    mount_fencing mount_following kube_writers
+    mount_fencing mount_notify mount_results mount_following kube_writers
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     cluster_settings health administration self_service incidents rest_upkeep
     minio_translation minio_rights minio_moving minio_passes
@@ -56,7 +56,7 @@ FILES = """
     server_addresses server_doors server_keys stolen_head server_systemd server_life
     servers server_troubles python_package python_fsspec rolling_upgrade
     fair_shares whole_requests https https_acme
-    codes code_doors cold_data pool_safety jobs restore_moves
+    codes code_doors cold_data pool_safety vault_followers jobs restore_moves
     tarball tarball_systemd arm64 release_files
     """.split()
 SYSTEM_PYTHON = "/usr/bin/python3"

@@ -57,6 +57,11 @@ void Losses::add_writes(const Error& why) {
   note();
 }
 
+void Losses::add_writes_of_any_file(const Error& why) {
+  noted_.has_all_inodes = false;
+  add_writes(why);
+}
+
 // The log names all of them.
 void Losses::add_rescued(RescuedView rescued) {
   size_t bytes = encode(rescued).size();

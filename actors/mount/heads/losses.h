@@ -18,6 +18,7 @@ class Losses {
   void add(const std::vector<PendingChange>& lost, const Error& why);
   // Writes that were not in the queue. Their own CommitQueue tells the programs.
   void add_writes(const Error& why);
+  void add_writes_of_any_file(const Error& why);  // the mount cannot remember of which
   void add_rescued(RescuedView rescued);
   void resume();
   void inherit();

@@ -51,7 +51,32 @@ void MountSession::begin(OpenMountReply opened) {
   opened_ = std::move(opened);
   incarnation_ = client_.calls().incarnation();
   confirmed_ = {id(), id(), opened_.receipt.index, *incarnation_};
+  renewed_ = clocks();
   note();
+}
+
+// The clock of the leader may be faster.
+bool MountSession::may_have_ended() const {
+  const Clocks now = clocks();
+  const Duration by_wall = std::chrono::milliseconds(now.wall_ms - renewed_.wall_ms);
+  return ends_silence_ || std::max(now.steady - renewed_.steady, by_wall) >= lease_ / 8 * 7;
+}
+
+void MountSession::note_renewal(Clocks asked, Duration lease) {
+  if (asked.steady >= renewed_.steady) renewed_ = asked;
+  lease_ = lease;
+}
+
+Task<void> MountSession::hold_answer() {
+  if (!std::exchange(ends_silence_, true)) scope_.spawn(end_silence());
+  while (ends_silence_) DFS_AWAIT(silence_ended_.wait());
+}
+
+Task<void> MountSession::end_silence() {
+  DFS_AWAIT(on_return());
+  renewed_ = clocks();
+  ends_silence_ = false;
+  silence_ended_.notify();
 }
 
 ChangeOrigin MountSession::origin() const {

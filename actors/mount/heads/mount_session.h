@@ -8,6 +8,7 @@
 #include "actors/client/client.h"
 #include "actors/mount/kept/notes.h"
 #include "messages/doors/mounts.h"
+#include "messages/doors/name_changes.h"
 
 namespace dfs::mount {
 
@@ -23,6 +24,7 @@ struct MountSettings {
   bool write_back = false;
   std::string rescue_directory = {};  // on this machine, for files that the cluster does not take
   bool snapshots = true;              // each directory has .snapshots
+  bool notify = false;                // inotify hears of the changes of other clients
   Moment at = {};                     // the mount shows this moment, and has no session
 
   bool is_exact() const { return attributes_last == Duration::zero(); }
@@ -41,8 +43,12 @@ class MountSession {
   std::function<void()> on_end;
   // The cluster was restored, or the mount is shut out. Nothing that it knows may be true any more.
   std::function<void()> on_outdated = [] {};
-  void inherit();  // in place of open(): continues the session of a predecessor
-  void note();     // for a successor
+  // The heads answer after a silence that may have ended the session. The rest of the mount gets
+  // no answer before this flow has ended.
+  std::function<Task<void>()> on_return;
+  bool may_have_ended() const;  // no renewal is young enough to rule that out
+  void inherit();               // in place of open(): continues the session of a predecessor
+  void note();                  // for a successor
 
   // Each request commits it first. So a successor knows of all that the heads may have done.
   Notebook notebook;
@@ -62,7 +68,7 @@ class MountSession {
   const MountSettings& settings() const { return settings_; }
   Client& client() { return client_; }
   LogIndex known_index() const { return known_index_; }  // no answer has told of a later entry
-  uint64_t requests() const { return requests_; }        // without renewals
+  uint64_t requests() const { return requests_; }        // without renewals, and polls for `notify`
   uint64_t fresh_request() { return client_.calls().fresh_request(); }
 
   // The same `number` marks a repetition of a request.
@@ -71,16 +77,21 @@ class MountSession {
     DFS_CO_CHECK(standing_);
     notebook.commit();
     const MountId asked_in = id();
+    const Clocks asked = clocks();
     CallOptions options;
     options.deadline = deadline != Duration::zero() ? deadline : settings_.patience;
     options.request = number;
     if constexpr (std::is_same_v<R, RenewMount>) {
       options.held = std::chrono::milliseconds(request.wait_ms);
-    } else {
+    } else if constexpr (!std::is_same_v<R, ReadNameChanges>) {
       ++requests_;
     }
     Result<Answer<R>> answer =
         DFS_AWAIT(client_.calls().ask("monitor", std::move(request), options));
+    if (on_return && !is_retryable(answer.code()) && may_have_ended()) DFS_AWAIT(hold_answer());
+    if constexpr (std::is_same_v<R, RenewMount>) {
+      if (answer) note_renewal(asked, std::chrono::milliseconds(answer->message.lease_ms));
+    }
     const LogIndex index = answer ? index_in(answer->message) : 0;
     DFS_CO_CHECK(hear(answer.code(), index, !kHasReceipt<typename R::Reply>));
     if (std::is_same_v<R, RenewMount> && asked_in == id()) {
@@ -100,6 +111,16 @@ class MountSession {
   }
 
  private:
+  // Only the wall clock counts a suspend.
+  struct Clocks {
+    Instant steady;
+    int64_t wall_ms = 0;
+  };
+  Clocks clocks() const { return {client_.bus().now(), client_.bus().wall_ms()}; }
+  void note_renewal(Clocks asked, Duration lease);
+  Task<void> hold_answer();
+  Task<void> end_silence();
+
   template <class Reply>
   static constexpr bool kHasReceipt = requires(Reply reply) {
     reply.receipt;
@@ -129,6 +150,10 @@ class MountSession {
   Note note_;
   LogIndex known_index_ = 0;
   uint64_t requests_ = 0;
+  Clocks renewed_ = {};  // a successor does not know when
+  Duration lease_ = std::chrono::seconds(1);
+  bool ends_silence_ = false;
+  Signal silence_ended_;
   bool reopening_ = false;
   Result<void> reopened_;
   Signal changed_;

@@ -30,8 +30,8 @@ class OnceOnly {
   void applied(Cause cause) { keep({cause}); }
   // The change has failed, or the commit has ended.
   void forget(Cause cause) { causes_.erase(cause); }
-  // All changes of this call have the origin of now, however long it waits before them.
-  void begin_call(Cause call) { origins_.try_emplace(call, session_.origin()); }
+  // All changes of this call have that origin, however long it waits before them.
+  void begin_call(Cause call, const ChangeOrigin& origin) { origins_.try_emplace(call, origin); }
   // That origin, or the one with which a predecessor has sent the change.
   std::optional<ChangeOrigin> origin_of(Cause cause) const;
   void forget_call(Cause call);  // it has its answer

@@ -4,8 +4,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <array>
-#include <atomic>
 #include <cstring>
 
 namespace dfs::mount {
@@ -18,6 +16,7 @@ struct KernelCalls::Inbox {
     fuse_in_header header;  // len 0: the inbox is empty
     std::array<char, kMessageBytes> bytes;
   };
+  EchoNumbers echoes;
 };
 
 namespace {
@@ -58,6 +57,10 @@ void KernelCalls::open(std::span<char> inbox) {
       last_answer_ ? header_in<fuse_out_header>(last_answer_.text()).unique : 0;
   if (inbox_->header.unique == answered) inbox_->header.len = 0;
   empty_inbox();
+}
+
+KernelCalls::EchoNumbers& KernelCalls::echo_numbers_in(std::span<char> inbox) {
+  return reinterpret_cast<Inbox*>(inbox.data())->echoes;
 }
 
 void KernelCalls::repeat_last_answer(int descriptor) const {

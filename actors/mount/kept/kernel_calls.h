@@ -4,6 +4,8 @@
 
 #include <sys/uio.h>
 
+#include <array>
+#include <atomic>
 #include <functional>
 
 #include "actors/mount/kept/notes.h"
@@ -14,11 +16,14 @@ class KernelCalls {
  public:
   static constexpr size_t kMessageBytes = kPartBytes + 4096;
   static constexpr size_t kInboxBytes = kPartBytes + 64 * 1024;
+  static constexpr size_t kEchoesMax = 16;
+  using EchoNumbers = std::array<std::atomic<uint32_t>, kEchoesMax>;
 
   explicit KernelCalls(Notebook& notebook) : notebook_(notebook) {}
 
   // `inbox` has kInboxBytes of kept memory. It takes over the calls of a predecessor.
   void open(std::span<char> inbox);
+  static EchoNumbers& echo_numbers_in(std::span<char> inbox);  // see echo_threads.h
   // Gives the kernel the predecessor's last answer, which it may not have got.
   void repeat_last_answer(int descriptor) const;
   std::string_view greeting() const { return greeting_.text(); }

@@ -37,6 +37,8 @@ enum class NoteKind : uint8_t {
   lost_file = 31,
   past_view = 32,
   past_file = 33,
+  late_call = 34,
+  echoed = 35,
 };
 
 // What a change is made for: a call of the kernel, or a commit of writes. 0: it may apply twice.
@@ -221,7 +223,22 @@ struct WriteNote {
 struct LossNote {
   Ino ino = 0;
   NotedError error = {};
-  DFS_NOTE(loss, ino, error)
+  bool guards_name = true;
+  bool fails_directory = true;
+  DFS_NOTE(loss, ino, error, guards_name, fails_directory)
+};
+
+// The system call of this thread has begun before a silence of the heads.
+struct LateCallNote {
+  uint32_t pid = 0;
+  ChangeOrigin origin = {};
+  DFS_NOTE(late_call, pid, origin)
+};
+
+// The kernel has heard of the changes of other clients up to this log entry.
+struct EchoedNote {
+  LogIndex index = 0;
+  DFS_NOTE(echoed, index)
 };
 
 struct LocksNote {
@@ -265,7 +282,8 @@ struct NameNote {
   int64_t until = 0;  // nanoseconds of BusClock, which all processes of a machine share
   bool file = true;
   std::vector<uint32_t> spared = {};  // threads that have had their ESTALE for it
-  DFS_NOTE(name, in, name, ino, until, file, spared)
+  bool directory = false;
+  DFS_NOTE(name, in, name, ino, until, file, spared, directory)
 };
 // The kernel still has this inode, and the heads may not.
 struct RemovedNote {

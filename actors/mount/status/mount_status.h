@@ -63,9 +63,10 @@ struct MountStatus {
   bool is_settled = false;                 // no change of a closed file is on its way
   std::string fenced = {};                 // why the mount will never work again
   uint64_t timed_commits = 0;              // commits and batches that a timer has cut short
+  bool notify = false;
   DFS_FIELDS(pid, mount, connected, open_files, uncommitted_bytes, waits, write_back, requests,
              queued_changes, failure, leases, version, restarts, keeper, pid_namespace, rescued,
-             troubles, is_settled, fenced, timed_commits)
+             troubles, is_settled, fenced, timed_commits, notify)
 };
 
 }  // namespace dfs::mount

@@ -37,17 +37,18 @@ Result<VolumeOptions> parse_volume_options(const std::vector<std::string>& flags
   for (const std::string& word : words) {
     const size_t equals = word.find('=');
     const bool has_value = equals != std::string::npos;
-    if (word == "write-back" ||
+    if (word == "write-back" || word == "notify" ||
         (has_value && is_setting(word.substr(0, equals), word.substr(equals + 1)))) {
       options.settings.push_back(word);
     } else if (word == "ro" || word == "noexec") {
       (word == "ro" ? options.read_only : options.no_exec) = true;
     } else if (!as_usual.contains(word)) {
-      return Error{Code::invalid,
-                   "mountOptions has " + cli::printable(word.substr(0, 100)) +
-                       ", which a volume does not take; use write-back, memory=SIZE (from 32M), "
-                       "attributes-last=TIME (to 1h), patience=TIME (1s to 7d), leases=off, "
-                       "snapshots=no, ro or noexec"};
+      return Error{
+          Code::invalid,
+          "mountOptions has " + cli::printable(word.substr(0, 100)) +
+              ", which a volume does not take; use write-back, notify, memory=SIZE (from 32M), "
+              "attributes-last=TIME (to 1h), patience=TIME (1s to 7d), leases=off, "
+              "snapshots=no, ro or noexec"};
     }
   }
   const auto has = [&](const char* word) { return std::ranges::contains(words, word); };

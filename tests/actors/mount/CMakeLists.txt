@@ -7,9 +7,11 @@ dfs_test_suite(mount
   former_ends_test.cc
   kernel_names_test.cc
   lane_threads_test.cc
+  late_calls_test.cc
   leases_test.cc
   losses_test.cc
   mount_session_test.cc
+  name_changes_test.cc
   name_checks_test.cc
   names_test.cc
   notebook_test.cc

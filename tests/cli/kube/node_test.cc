@@ -15,9 +15,10 @@ using Texts = std::vector<std::string>;
 
 TEST_SUITE("kube") {
   TEST_CASE("the options of a volume come from a list, and keep the limits of a mount") {
-    const auto options = parse_volume_options({"write-back,memory=32M", "ro", "noatime", "noexec"});
+    const auto options =
+        parse_volume_options({"write-back,notify,memory=32M", "ro", "noatime", "noexec"});
     REQUIRE(options);
-    CHECK(options->settings == Texts{"write-back", "memory=32M"});
+    CHECK(options->settings == Texts{"write-back", "notify", "memory=32M"});
     CHECK((options->read_only && options->no_exec));
     CHECK(parse_volume_options({"attributes-last=0", "patience=7d", "leases=off", "snapshots=no"}));
     for (const char* wrong :
