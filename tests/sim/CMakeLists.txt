@@ -171,6 +171,7 @@ dfs_test_suite(sim_everything
 dfs_test_suite(sim_vault
   everything/census_test.cc
   everything/vault_proofs_test.cc
+  everything/forget_test.cc
   everything/formats_test.cc
   everything/vault_restore_test.cc
   everything/vault_test.cc

@@ -8,6 +8,7 @@
 #include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/tree/user_shares.h"
+#include "messages/feature_levels.h"
 
 namespace dfs {
 
@@ -190,7 +191,7 @@ class Forgetting {
   Result<bool> forget_of(Directory& directory, const Tenure& tenure) {
     ++done_;
     if (tenure.entry.since > index_) return true;
-    if (tenure.entry.type == FileType::file) return forget_versions(directory.row, tenure);
+    if (tenure.entry.type == FileType::file) return forget_versions(directory, tenure);
     if (tenure.entry.type != FileType::directory) return true;
     const auto belongs = was_last_here(tenure);
     if (!belongs) return belongs.error();
@@ -214,12 +215,34 @@ class Forgetting {
     return !later;
   }
 
+  Result<bool> went_with_tree(Ino directory, const Tenure& tenure) {
+    if (rows_.level() < kSafeDefaultsLevel || tenure.until == 0 || tenure.until > index_) {
+      return false;
+    }
+    return was_last_here({{}, {directory, FileType::directory}, tenure.until});
+  }
+
+  // A file with several names loses those in a removed tree only when the tree is pruned. So the
+  // version that it had at the removal ends later, and the pruning makes further ones.
+  Result<bool> ended_by_pruning(Ino directory, const Tenure& tenure, const InodeRow& version) {
+    if (version.since < tenure.until) return true;
+    if (version.parent != directory) return false;
+    DFS_VALUE(const auto living, rows_.get<InodeRow>(keys::inode(tenure.entry.ino)));
+    return !living;
+  }
+
+  LogIndex last_end_in(const Tenure& tenure) const {
+    return tenure.until == 0 ? index_ : std::min(tenure.until, index_);
+  }
+
   // All versions of the file are judged in their order: see former_content.h.
-  Result<bool> forget_versions(ToForgetRow& row, const Tenure& tenure) {
+  Result<bool> forget_versions(Directory& directory, const Tenure& tenure) {
+    ToForgetRow& row = directory.row;
     // The entry that was begun may be gone by now, and this is another one.
     if (row.begun != tenure.entry.ino) row.versions_done = 0;
     row.begun = tenure.entry.ino;
-    const LogIndex last = tenure.until == 0 ? index_ : std::min(tenure.until, index_);
+    DFS_VALUE(const bool was_pruned, went_with_tree(directory.ino, tenure));
+    const LogIndex last = was_pruned ? rows_.index() : last_end_in(tenure);
     const std::string key = keys::inode(tenure.entry.ino);
     std::vector<std::string> versions;
     bool whole = true;
@@ -231,21 +254,23 @@ class Forgetting {
                          }));
     for (const std::string& history : versions) {
       if (is_enough()) return false;
-      DFS_CHECK(judge(history, tenure));
+      DFS_CHECK(judge(history, directory.ino, tenure));
       row.versions_done = ended_in(history);
       ++done_;
     }
     return whole;
   }
 
-  Result<void> judge(const std::string& history, const Tenure& tenure) {
+  Result<void> judge(const std::string& history, Ino directory, const Tenure& tenure) {
     auto row = rows_.require<HistoryRow>(history);
     if (!row) return row.error();
     auto version = version_in(*row);
     if (!version) return version.error();
     if (version->slices.empty() && version->content.bytes.empty()) return {};
-    const bool wanted =
-        ended_in(history) > tenure.entry.since && (row_.all || version->uid == row_.uid);
+    bool wanted = ended_in(history) > tenure.entry.since && (row_.all || version->uid == row_.uid);
+    if (wanted && ended_in(history) > last_end_in(tenure)) {
+      DFS_VALUE(wanted, ended_by_pruning(directory, tenure, *version));
+    }
     if (!wanted) return contents_.hold(history, std::move(*row), *version);
     const auto needed = pins_.needed_by(history, *row);
     if (!needed) return needed.error();
