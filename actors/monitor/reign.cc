@@ -34,7 +34,7 @@ Reign::Reign(const World& world)
       retriever({world.head, world.disk, world.pack_store, world.grants, world.pool_keys, uploads,
                  vault.connection(), vault.fetcher()}),
       jobs({world.head, world.pack_store, world.grants, world.pool_keys, uploads, space, mounts,
-            growth}),
+            growth, std::bind_front(&Fetcher::bring_for, &vault.fetcher())}),
       denials(world.head),
       head_keeper(world.head),
       arrivals(world.head),

@@ -49,6 +49,23 @@ Result<void> try_store(vault::Store& store, const vault::Claim& own, const Vault
   return store.put_label();
 }
 
+// A new sealing key ends the requests of the store. The trial would take some of these failures for
+// habits of the bucket, so it begins again.
+Task<Result<vault::TriedBucket>> try_with_present_key(VaultConnection* connection,
+                                                      std::shared_ptr<vault::Store> store,
+                                                      vault::Claim own, VaultRow present,
+                                                      uint64_t serial) {
+  const auto attempt = [own, present](vault::Store& its) { return try_store(its, own, present); };
+  const bool writes = present.role == VaultRole::writer;
+  while (true) {
+    DFS_AWAIT_OK(connection->call(store, attempt));
+    Result<vault::TriedBucket> tried =
+        DFS_AWAIT(vault::run_trial(connection->courier(), store, writes, serial));
+    store = connection->renewed(store);
+    if (!store) co_return tried;
+  }
+}
+
 }  // namespace
 
 Result<KeepVault> VaultRequests::prepare(const AddVault& request) {
@@ -104,13 +121,10 @@ Task<Result<std::string>> VaultRequests::try_bucket(AddVault request) {
   VaultConnection& connection = reign_->vault.connection();
   DFS_CO_VALUE(const auto store, connection.open_store(command.settings, request.key, writes));
   const vault::Claim own{head_.cluster.incarnation()};
-  const auto attempt = [own, present = vault.value_or(VaultRow())](vault::Store& tried) {
-    return try_store(tried, own, present);
-  };
-  DFS_AWAIT_OK(connection.courier().call(store, attempt));
   const VaultSettingsRow& settings = command.settings;
+  const VaultRow present = vault.value_or(VaultRow());
   DFS_AWAIT_VALUE(const vault::TriedBucket tried,
-                  vault::run_trial(connection.courier(), store, writes, settings.token));
+                  try_with_present_key(&connection, store, own, present, settings.token));
   DFS_CO_VALUE(const vault::S3Address address, vault::parse_place(settings.place));
   command.settings.key =
       wrap_vault_key(request.key, head_.settings.vault.secret, head_.settings.random_bytes);

@@ -31,7 +31,7 @@ LeaderJobs::LeaderJobs(const World& world)
       carrier_(world.head, world.store, world.grants, copier_,
                {world.head, world.store, world.grants, world.pool_keys, world.uploads},
                world.space),
-      mover_(world.head, world.growth, carrier_) {}
+      mover_(world.head, world.growth, carrier_, world.fetch) {}
 
 void LeaderJobs::begin_work(bool is_rehearsal) {
   upkeep_.begin_work();

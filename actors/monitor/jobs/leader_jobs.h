@@ -24,6 +24,7 @@ class LeaderJobs {
     SpaceKeeper& space;
     const MountLeases& mounts;
     const PoolGrowth& growth;
+    Mover::Fetch fetch;
   };
   explicit LeaderJobs(const World& world);
   ~LeaderJobs() { stop(); }

@@ -48,6 +48,15 @@ Result<void> drop_overtaken(Rows& rows, MoveBatch& batch) {
   return {};
 }
 
+// The object or the pack with these bytes, if only the vault has it. Else 0.
+Result<ObjectId> holder_in_vault(Rows& rows, ObjectId named) {
+  DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(named)));
+  if (!row || row->state != ObjectState::live) return ObjectId{0};
+  DFS_VALUE(const NumberedObject holder,
+            follow_forwarder(rows, row->pack != 0 ? row->pack : named));
+  return holder.row.absence == Absence::in_vault ? holder.id : 0;
+}
+
 // It changes when a pool gets another format.
 uint64_t stamp_of_formats(const ClusterView& cluster) {
   uint64_t stamp = 0;
@@ -296,26 +305,46 @@ Result<void> Mover::find_more(Pass& pass) {
   return pass.queue.examine(rows, head_.cluster);
 }
 
+// The pause and the limit of this job count, and not those of the job "fetch".
+Task<Result<void>> Mover::bring_home(Pass* pass, std::vector<ObjectId> objects, JobGate* gate) {
+  const std::function<bool()> is_aborted = [this, lane = pass->lane] { return has_ended(lane); };
+  Result<void> outcome;
+  for (const ObjectId named : objects) {
+    Rows rows(head_.table);
+    DFS_CO_VALUE(const ObjectId id, holder_in_vault(rows, named));
+    if (id == 0 || is_aborted()) continue;
+    if (pass->bucket_failure) co_return *pass->bucket_failure;
+    const Result<void> brought = DFS_AWAIT(fetch_(id, gate, is_aborted));
+    if (brought) continue;
+    outcome =
+        Error{brought.code(), "some content does not come from the vault: " + brought.error().text};
+    if (brought.code() == Code::unavailable) pass->bucket_failure = outcome.error();
+  }
+  co_return outcome;
+}
+
 // The table tells what has moved. The failure of an object that has died means nothing.
 Task<JobStep> Mover::carry(Pass* pass, MoveBatch batch, JobGate* gate) {
   pass->has_worked = true;
   const Carrier::Gate before_bytes = std::bind_front(&Mover::pass_gate, this, pass->lane, gate);
+  std::vector<ObjectId> objects;
+  for (const MoveBatch::Item& item : batch.items) objects.push_back(item.move.object);
+  const Result<void> brought = DFS_AWAIT(bring_home(pass, std::move(objects), gate));
   MoveBatch safe = batch;
   Rows before(head_.table);
   Result<void> carried = drop_overtaken(before, safe);
   if (carried && !safe.items.empty()) {
     carried = DFS_AWAIT(carrier_.carry(std::move(safe), before_bytes));
   }
+  if (!brought) carried = brought;
   if (has_ended(pass->lane)) co_return JobStep();
   Rows rows(head_.table);
   JobStep done{true};
   for (const MoveBatch::Item& item : batch.items) {
     const Result<Arrival> arrival = arrival_of(rows, head_.cluster, item);
     if (!arrival || *arrival == Arrival::stayed) {
-      done.outcome =
-          carried ? Error{Code::conflict,
-                          "some content has changed its place meanwhile, or is still in the vault"}
-                  : carried.error();
+      done.outcome = carried ? Error{Code::conflict, "some content has changed its place meanwhile"}
+                             : carried.error();
     } else if (*arrival == Arrival::arrived) {
       ++done.deleted;
       done.deleted_bytes += item.bytes;
@@ -330,7 +359,13 @@ Task<JobStep> Mover::carry_file(Pass* pass, FileMove move, JobGate* gate) {
   Result<uint64_t> bytes =
       Error{Code::unavailable, "shared content moves after the upgrade of all heads"};
   if (head_.replica.level() >= kSafeDefaultsLevel) {
-    bytes = DFS_AWAIT(carrier_.carry(std::move(move), before_bytes));
+    std::vector<ObjectId> objects(move.objects.begin(), move.objects.end());
+    const Result<void> brought = DFS_AWAIT(bring_home(pass, std::move(objects), gate));
+    if (brought) {
+      bytes = DFS_AWAIT(carrier_.carry(std::move(move), before_bytes));
+    } else {
+      bytes = brought.error();
+    }
   }
   if (has_ended(pass->lane)) co_return JobStep();
   JobStep done{true};

@@ -23,10 +23,15 @@ class Mover final : public LeaderJob {
   static constexpr JobLane kFollowing = UINT64_MAX - 2;
   static constexpr JobLane kReleasing = UINT64_MAX - 3;  // the holds that no pass needs any more
 
-  Mover(const Leadership& head, const PoolGrowth& growth, Carrier& carrier)
+  // Brings an object from the vault to the nodes, as Fetcher::bring_for().
+  using Fetch = std::function<Task<Result<void>>(ObjectId id, JobGate* gate,
+                                                 std::function<bool()> has_ended)>;
+
+  Mover(const Leadership& head, const PoolGrowth& growth, Carrier& carrier, Fetch fetch)
       : LeaderJob(job::kMove),
         head_(head),
         carrier_(carrier),
+        fetch_(std::move(fetch)),
         spreader_(head, growth, carrier),
         evacuator_(head, carrier) {}
 
@@ -57,6 +62,8 @@ class Mover final : public LeaderJob {
     std::vector<Followed> marks;
     bool has_worked = false;
     std::string trouble;  // the last failure
+    // Each further request would wait for the bucket too, and hold up the other objects.
+    std::optional<Error> bucket_failure;
   };
 
   std::vector<MoveOrderRow> open_orders() const;
@@ -69,6 +76,7 @@ class Mover final : public LeaderJob {
   Result<Pass*> pass_of_marks();
   Result<Pass*> pass_of_rules();
   Result<void> find_more(Pass& pass);
+  Task<Result<void>> bring_home(Pass* pass, std::vector<ObjectId> objects, JobGate* gate);
   Task<JobStep> carry(Pass* pass, MoveBatch batch, JobGate* gate);
   Task<JobStep> carry_file(Pass* pass, FileMove move, JobGate* gate);
   Task<JobStep> count_step(Pass* pass, JobStep done);
@@ -79,6 +87,7 @@ class Mover final : public LeaderJob {
 
   const Leadership& head_;
   Carrier& carrier_;
+  const Fetch fetch_;
   Spreader spreader_;
   Evacuator evacuator_;
   std::map<JobLane, Pass> passes_;

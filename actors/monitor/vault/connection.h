@@ -49,6 +49,8 @@ class VaultConnection {
   vault::Courier& courier() { return courier_; }
   void cancel();  // ends the requests of all stores so far
   void renew();   // the same, but call() repeats them with the present sealing key
+  // What takes the place of a store that renew() has ended. Null for any other store.
+  std::shared_ptr<vault::Store> renewed(const std::shared_ptr<vault::Store>& store);
   // As Courier::call().
   template <class Work, class Outcome = std::invoke_result_t<Work&, vault::Store&>>
   Task<Outcome> call(std::shared_ptr<vault::Store> store, Work work) {
@@ -81,8 +83,6 @@ class VaultConnection {
     std::shared_ptr<vault::Store> next = {};  // which takes its place
   };
 
-  // Null if the store was cancelled for good.
-  std::shared_ptr<vault::Store> renewed(const std::shared_ptr<vault::Store>& store);
   Result<VaultPoint> first_foreign(const std::vector<std::string>& listed) const;
   Task<Result<void>> give_way(uint64_t token, Error why, VaultPoint foreign = {});
 

@@ -275,6 +275,79 @@ TEST_SUITE("sim") {
     bucket.refuses = {};
   }
 
+  TEST_CASE_FIXTURE(ProofRig, "a new sealing key does not disturb the trial of vault add") {
+    begin();
+    const AddVault trial{
+        .place = site.ask(GetVaultPlace{}).place, .key = {"other", {"key"}}, .dry_run = true};
+    const std::vector<std::string> risks = site.ask(trial).risks;
+    std::string slow = "PUT vault-trial/";
+    SUBCASE("at a request that it needs") {}
+    SUBCASE("at a request that tells a habit of the bucket") {
+      slow = "LIST vault-trial/";
+    }
+    bool waits = false;
+    bool has_changed = false;
+    bucket.refuses = [&](const std::string& request) {
+      waits = waits || request.starts_with(slow);
+      return waits && !has_changed;
+    };
+    site.stage.saved_keys.use(hash_of_token("the second sealing key"));
+    client().scope().spawn(change_key_when(&waits, client(), site.stage.saved_keys, &has_changed));
+    CHECK(site.ask(trial).risks == risks);
+    CHECK(has_changed);
+    CHECK(bucket.count("vault-trial/") == 0);
+    bucket.refuses = {};
+  }
+
+  TEST_CASE_FIXTURE(ProofRig, "a move brings its content from the vault while fetch is paused") {
+    site.use_pool({.name = "cold"}, "/cold");
+    site.ask(MakeDir{"/d"});
+    for (const char* path : {"/d/large", "/arrives", "/stays"}) store(path, 200'000);
+    store("/d/small", 9000);
+    wait(3s);
+    steer("fetch", TaskAction::pause);
+    begin();
+    site.restore(site.drill.cluster());
+    site.ask(MovePath{"/d", "cold"});
+    site.ask(Rename{"/arrives", "/secret/arrives"});
+    files["/secret/arrives"] = files.extract("/arrives").mapped();
+    wait(20s);
+    CHECK(site.ask(ListMoves{}).orders.back().state == MoveState::done);
+    for (const char* path : {"/d/large", "/d/small"})
+      CHECK(pools_of(path) == std::set<std::string>{"cold"});
+    CHECK(site.ask(Stat{"/secret/arrives"}).info.encrypted);
+    CHECK(site.status().vault.away_objects == 1);
+    check_files();
+  }
+
+  TEST_CASE_FIXTURE(ProofRig, "a move says that the bucket is away, and moves the other files") {
+    site.use_pool({.name = "cold"}, "/cold");
+    site.ask(MakeDir{"/d"});
+    for (int i = 0; i < 40; ++i) store("/d/away-" + std::to_string(i), kObjectBytes);
+    steer("fetch", TaskAction::pause);
+    begin();
+    site.restore(site.drill.cluster());
+    wait(1min);  // the client drops the plans that it has got ahead from the former cluster
+    store("/d/new", kObjectBytes);
+    store("/other", kObjectBytes);
+    bucket.faults.lost_request = 1;
+    site.ask(MovePath{"/d", "cold"});
+    site.ask(MovePath{"/other", "cold"});
+    wait(15s);
+    for (const char* path : {"/d/new", "/other"})
+      CHECK(pools_of(path) == std::set<std::string>{"cold"});
+    const auto order_of_d = [this] {
+      const std::vector<MoveOrder> orders = site.ask(ListMoves{}).orders;
+      return *std::ranges::find(orders, "/d", &MoveOrder::path);
+    };
+    CHECK_MESSAGE(order_of_d().trouble.contains("does not come from the vault"),
+                  order_of_d().trouble);
+    bucket.faults = {};
+    wait(2min);
+    CHECK(order_of_d().state == MoveState::done);
+    check_files();
+  }
+
   TEST_CASE_FIXTURE(ProofRig, "a restore of several pages fetches each key once") {
     site.put("/part", noise_of(1, vault::kChunkBytes + kPartBytes));
     site.ask(ChangeBucket{"/s3/notes"});
