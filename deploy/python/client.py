@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from typing import Any, BinaryIO
 
 from . import zdfs as core
+from .copies import copy_file
 from .files import open_file
 from .lines import Fields, SharedClient
 from .transfers import Draft, Version
 
-COPY_FILE, GET_XATTRS = 216, 224
 SET_SNAPSHOT_SCHEDULE, CREATE_SNAPSHOT, DELETE_SNAPSHOT, LIST_SNAPSHOTS = 228, 240, 242, 244
 
 
@@ -69,26 +69,7 @@ class Client(SharedClient):
     def copy(self, source: str, target: str) -> None:
         """Gives the file `target` the content of `source`. No byte travels if the pool of `target`
         has that content already."""
-        self._copy(source, target, {})
-
-    def _copy(self, source: str, target: str, at: Fields) -> None:
-        try:
-            self.ask(COPY_FILE, **{"from": source, "to": target}, at=at)
-        except core.Conflict as refusal:  # the heads do not let it share the content
-            if "server_key" in refusal.cause:
-                raise core.Conflict(refusal.code, f"{source} has the encryption of S3, which this "
-                                    "client cannot give to a copy in another pool; use dfsctl cp",
-                                    refusal.cause) from None
-            version = Version(self, source, at)
-            xattrs = self.ask(GET_XATTRS, path=source, at=at)["xattrs"]
-            draft = Draft(self, target, version.info["mode"] & ~version.info["list_bits"] & 0o777,
-                          version.size)
-            try:
-                for data in version.parts(0, version.size):
-                    draft.write(data)
-                draft.commit(given={"set_xattrs": True, "xattrs": xattrs})
-            finally:
-                draft.discard()
+        copy_file(self, source, target, {})
 
     def create_snapshot(self, name: str, path: str) -> None:
         """Keeps a directory with all below as it is now. The name is new in the whole cluster."""
@@ -113,7 +94,7 @@ class Client(SharedClient):
 
     def restore_file(self, path: str, snapshot: str, target: str | None = None) -> None:
         """Gives the file, or `target`, the content that it has in the snapshot."""
-        self._copy(path, target or path, {"snapshot": snapshot})
+        copy_file(self, path, target or path, {"snapshot": snapshot})
 
 
 def _size_of(file: BinaryIO) -> int:

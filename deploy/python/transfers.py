@@ -20,7 +20,7 @@ from .lines import Fields, SharedClient, in_order
 
 T = TypeVar("T")
 
-RESOLVE_PATH, FINISH_VERSION = 220, 324
+RESOLVE_PATH, COMMIT_WRITES, FINISH_VERSION = 220, 322, 324
 NOT_DIRECTORY, IS_DIRECTORY, CONFLICT, IS_LINK, CORRUPT = 302, 303, 307, 320, 401
 FILE, DIRECTORY, LINK = 1, 2, 3
 
@@ -86,6 +86,21 @@ class Version:
                 failed_at = done
         if checks and crc != self.info["crc32c"]:
             raise core.Corrupt(CORRUPT, f"{self._path}: the content does not match its checksum")
+
+    def data_ranges(self, hole_bytes_min: int) -> Iterator[tuple[int, int]]:
+        """Where the content begins and ends between the holes of at least that size."""
+        begin = end = offset = 0
+        while offset < self.size:
+            page = self._page(offset)
+            for piece in page["slices"]:
+                if piece["range"]["offset"] >= end + hole_bytes_min:
+                    if end > begin:
+                        yield begin, end
+                    begin = piece["range"]["offset"]
+                end = piece["range"]["offset"] + piece["range"]["length"]
+            offset = page["until"]
+        if end > begin:
+            yield begin, end
 
     def _ask(self, offset: int) -> Fields:
         return self._client.ask(core.READ_SLICES, file={"path": self._path}, rights=os.R_OK,
@@ -160,12 +175,17 @@ class Draft:
     """The next content of a file. Its blocks leave as they fill, and commit() makes it visible.
 
     It holds up to `jobs` + 1 blocks in memory, and one more if it compresses. After an error it
-    takes no further call."""
+    takes no further call.
+
+    With `encrypts`, the content gets the encryption of S3 in a plain pool. With `piece`, it goes
+    into the file that has this inode number, at this offset, and needs commit_piece()."""
 
     def __init__(self, client: SharedClient, path: str, mode: int = 0o644,
-                 size: int = core.UNKNOWN, block_bytes: int = 0):
+                 size: int = core.UNKNOWN, block_bytes: int = 0, *, encrypts: bool = False,
+                 piece: tuple[int, int] | None = None):
         self._client, self._path, self._mode = client, path, mode
         self._size_hint, self._block_bytes = size, block_bytes
+        self._encrypts, self._piece = encrypts, piece
         self._buffer = b""  # until the content needs blocks
         self._upload: core._Upload | None = None
         self._running: collections.deque[tuple[bytes, Future[Any]]] = collections.deque()
@@ -183,7 +203,7 @@ class Draft:
         try:
             for offset in range(0, len(view), core.PART_BYTES):
                 self._buffer += view[offset:offset + core.PART_BYTES]
-                if self._upload is None and len(self._buffer) > core.INLINE_BYTES:
+                if not self._upload and (self._encrypts or len(self._buffer) > core.INLINE_BYTES):
                     self._upload = self._plan()
                 if self._upload:
                     self._send_blocks(self._upload)
@@ -196,17 +216,21 @@ class Draft:
         """Returns when the content is on stable storage. `more` has fields of CommitFile."""
         self._check_open()
         try:
-            if upload := self._upload:
-                self._send_blocks(upload, is_last=True)
-                self._wait_for_blocks(upload, 0)
-                with self._client._line() as line:
-                    upload.finish(line)
-                more |= upload.fields()
-            else:
-                content = self._buffer
-                more |= {"size": len(content), "crc32c": crc32c(content), "content": content}
             return self._client.ask(core.COMMIT, path=self._path, mode=self._mode,
-                                    expected_version=expected_version, **more)
+                                    expected_version=expected_version, **more | self._finish())
+        finally:
+            self.discard()
+
+    def commit_piece(self) -> None:
+        """Likewise. The rest of the file stays."""
+        self._check_open()
+        assert self._piece
+        try:
+            stored = self._finish()
+            write = {"ranges": [{"offset": self._piece[1], "length": stored.pop("size")}],
+                     "crc32c": stored.pop("crc32c")}
+            write |= {"objects": [stored]} if self._upload else stored
+            self._client.ask(COMMIT_WRITES, file={"path": self._path}, **write)
         finally:
             self.discard()
 
@@ -222,9 +246,22 @@ class Draft:
         if not self.is_open:
             raise ValueError(f"{self._path}: this write has ended, or belongs to another process")
 
+    def _finish(self) -> Fields:
+        """Stores the rest, and returns what a commit says of the content."""
+        if not (upload := self._upload):
+            content = self._buffer
+            return {"size": len(content), "crc32c": crc32c(content), "content": content}
+        self._send_blocks(upload, is_last=True)
+        self._wait_for_blocks(upload, 0)
+        with self._client._line() as line:
+            upload.finish(line)
+        return upload.fields()
+
     def _plan(self) -> core._Upload:
         upload = core._Upload(self._client, self._path, self._mode, self._size_hint,
-                              self._block_bytes)
+                              self._block_bytes, self._encrypts)
+        if self._piece:
+            upload.hint |= {"ino": self._piece[0], "file_offset": self._piece[1]}
         if (lease_ms := upload.plan["lease_ms"]) and not sys.is_finalizing():
             keeper = threading.Thread(target=_keep_alive, name="zdfs-upload", daemon=True,
                                       args=(weakref.ref(upload), self._ended, lease_ms / 8000))

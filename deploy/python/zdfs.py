@@ -735,13 +735,14 @@ class Client:
 
 
 class _Upload:
-    """The blocks of one put, on their way to storage nodes."""
+    """The blocks of one put, on their way to storage nodes. `encrypts`: also in a plain pool."""
 
-    def __init__(self, client: Client, path: str, mode: int, size: int, block_bytes: int):
-        self.client, self.path, self.size, self.crc = client, path, 0, 0
+    def __init__(self, client: Client, path: str, mode: int, size: int, block_bytes: int,
+                 encrypts: bool = False):
+        self.client, self.path, self.encrypts, self.size, self.crc = client, path, encrypts, 0, 0
         key = secrets.token_bytes(32)  # in case the pool is encrypted
         self.plan = client.ask(PLAN, path=path, size=size, block_bytes=block_bytes, key=key,
-                               frames=True)
+                               frames=True, encrypts=encrypts)
         self.block_bytes, self.grant = self.plan["block_bytes"], self.plan["grant"]
         self.hint = {"size": size, "block_bytes": self.block_bytes, "mode": mode,
                      "written_ms": time.time_ns() // 1_000_000}
@@ -761,7 +762,7 @@ class _Upload:
         self.avoided: set[int] = set()  # nodes that failed
 
     def _encrypt(self, key: bytes) -> None:
-        """Storage nodes see no content and no path. A block then holds less content."""
+        """Storage nodes see no content. A block then holds less of it."""
         framed = self.plan.get("frames", False)
         self.seal = _Seal(self.path, AES_GCM, key, self.plan["object"], framed)
         self.sealed = {"cipher": AES_GCM, "key": self.plan["wrapped_key"], "framed": framed}
@@ -773,7 +774,7 @@ class _Upload:
         if self.seal and size != UNKNOWN:
             size = self.seal.stored_size(size)
         hint = self.hint | {"size": size, "seal": self.sealed}
-        if not self.seal:
+        if not self.seal or self.encrypts:  # only the key of a pool hides the path
             return {"path_hint": self.path, "file_hint": hint}
         return {"file_hint": hint | {"sealed_path": self.plan.get("sealed_path", b"")}}
 

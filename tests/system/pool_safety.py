@@ -1,18 +1,23 @@
 """A file is as safe as its directory says, however it came there (operate/cold_data.md)."""
 import os
 
+from crc32c import crc32c
+
 from cold_data import add_pool, move, pools_of
 from gateway_client import Browser
 from marks import about_failures, keeps_history, mostly_waits, shows
 from mounting import Mount
 from packing import packing, wait_packed, write_files
-from people import administrator
-from python_package import client_of
+from people import DENIED, add_user, administrator
+from python_package import client_of, package
 from s3_client import PART_BYTES, Upload, s3_cluster, s3_of
+from s3_encryption import KEY, KEYED, check_needs, copying
 from support import MIB, check, check_equal, make_bytes, test, wait_until
 from webdav import Dav
 
 keeps_history.whole_file(__name__)
+
+COMMIT_WRITES = 322
 
 
 def add_place(cluster, path, pool, *options):
@@ -77,9 +82,64 @@ def a_copy_gets_the_pool_of_its_directory_through_each_door(t):
         check_file(cluster, f"/s3/keep/{name}", data, "default")
 
     s3.put("/thin/sealed", data, {"x-amz-server-side-encryption": "AES256"})
-    cluster.ctl("cp", "/s3/thin/sealed", "/s3/keep/sealed")
-    check_file(cluster, "/s3/keep/sealed", data, "default")
-    check(stat(cluster, "/s3/keep/sealed")["encrypted"], "the copy has lost the encryption of S3")
+    s3.put("/thin/tiny", b"tiny", {"x-amz-server-side-encryption": "AES256"})
+    for name, content in ("sealed", data), ("tiny", b"tiny"):
+        cluster.ctl("cp", f"/s3/thin/{name}", f"/s3/keep/cp-{name}")
+        client.copy(f"/s3/thin/{name}", f"/s3/keep/python-{name}")
+        for path in f"/s3/keep/cp-{name}", f"/s3/keep/python-{name}":
+            check_file(cluster, path, content, "default")
+            check(stat(cluster, path)["encrypted"], f"{path} has lost the encryption of S3")
+
+    # Only S3 can have the key of a customer. The other doors say so, and make no file.
+    s3.put("/thin/own", data, KEYED)
+    names = sorted(cluster.names_in("/s3/keep"))
+    refusals = [
+        cluster.ctl("cp", "/s3/thin/own", "/s3/keep/own", wanted=DENIED).err,
+        browser.api("POST", "copy", body={"from": "/s3/thin/own", "to": "/s3/keep/own"},
+                    wanted=403).body.decode(),
+        dav.do("COPY", "/s3/thin/own", 403, Destination="/dav/s3/keep/own").body.decode()]
+    try:
+        client.copy("/s3/thin/own", "/s3/keep/own")
+    except package().Denied as error:
+        refusals.append(str(error))
+    check_equal(["(SSE-C); use S3 and that key" in said for said in refusals], [True] * 4, refusals)
+    check_equal(sorted(cluster.names_in("/s3/keep")), names, "the names after the refusals")
+    s3.put("/keep/own", b"", copying("/thin/own", KEY, KEY))
+    check_needs(s3, "/keep/own", data)
+    check_equal(pools_of(cluster, "/s3/keep/own"), {"default"}, "the pools of the copy")
+
+
+@test
+def a_user_copies_a_read_only_file_with_holes_into_another_pool(t):
+    cluster = s3_cluster(t, storages=2, replicas=2)
+    admin = administrator(cluster)
+    ada = add_user(admin, "ada")
+    add_place(cluster, "/thin", "thin", "--replicas", "1")
+    add_place(cluster, "/secret", "secret", "--encrypted", "--compress")
+    cluster.ctl("mkdir", "/plain")
+    cluster.ctl("chmod", "0777", "/thin", "/secret", "/plain")
+    client = client_of(t, cluster, ticket=ada.ticket())
+    data = bytearray(12 * MIB)
+    client.put(b"", "/thin/f")
+    ada.ctl("truncate", "--size", str(len(data)), "/thin/f")
+    for offset, size in (2 * MIB, 3000), (5 * MIB, 60_000), (5 * MIB + 70_000, 60_000):
+        data[offset:offset + size] = content = make_bytes(size, offset)
+        client.ask(COMMIT_WRITES, file={"path": "/thin/f"}, content=content, crc32c=crc32c(content),
+                   ranges=[{"offset": offset, "length": size}])
+    ada.ctl("xattr", "set", "/thin/f", "user.colour", "red")
+    ada.ctl("chmod", "0440", "/thin/f")
+    for place in "/plain", "/secret":
+        client.copy("/thin/f", f"{place}/python")
+        ada.ctl("cp", "/thin/f", f"{place}/cp")
+        ada.ctl("cp", "-a", "/thin/f", f"{place}/whole")
+        check_equal(sorted(cluster.names_in(place)), ["cp", "python", "whole"], "the names")
+        for name in cluster.names_in(place):
+            source, copy = stat(cluster, "/thin/f"), stat(cluster, f"{place}/{name}")
+            for field in ("size", "mode", "uid", "xattrs"):
+                check_equal(copy[field], source[field], f"{field} of {place}/{name}")
+            check_equal(copy.get("holes"), len(data) - 3000 - 130_000, f"the holes of {name}")
+            check_equal(copy["encrypted"], place == "/secret", f"the encryption of {name}")
+            check(cluster.get_bytes(f"{place}/{name}") == data, f"{name} has other bytes")
 
 
 @test

@@ -148,6 +148,11 @@ class FileByteCopy {
     options.progress = terms_.progress;
     options.needs_server_key = options_.needs_server_key;
     file.size = info_.size;
+    // Even the owner cannot write to a file that is read-only.
+    constexpr uint32_t kOwnerWrites = 0200;
+    const bool is_read_only = (file.mode & kOwnerWrites) == 0;
+    const SetAttributes writable{.path = part, .set_mode = true, .mode = file.mode | kOwnerWrites};
+    if (is_read_only) DFS_AWAIT_OK(ask(writable));
     for (const FileRange& range : ranges) {
       const CommitWrites write{{kRootIno, part}, {}, Edit::write, {range}};
       const auto written = DFS_AWAIT(
@@ -158,11 +163,13 @@ class FileByteCopy {
     DFS_AWAIT_OK(ask(resize));
     // The writes have changed the time, and have dropped the capabilities of a program.
     SetAttributes again{part};
+    again.set_mode = is_read_only;
+    again.mode = file.mode;
     again.set_modified = terms_.whole;
     again.modified_ns = options_.given.modified_ns;
     again.set_xattrs = client_.is_administrator();
     again.xattrs = options_.given.xattrs;
-    if (terms_.whole) DFS_AWAIT_OK(ask(again));
+    if (terms_.whole || is_read_only) DFS_AWAIT_OK(ask(again));
     co_return DFS_AWAIT(share(part));
   }
 
