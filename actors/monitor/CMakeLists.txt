@@ -335,6 +335,7 @@ dfs_library(dfs_monitor
   retrieval/point_content.cc
   retrieval/point_walk.cc
   retrieval/read_proof.cc
+  retrieval/resealer.cc
   retrieval/restore_run.cc
   retrieval/retriever.cc
   retrieval/strangers.cc

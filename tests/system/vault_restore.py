@@ -5,6 +5,7 @@ import os
 import shlex
 import stat
 
+from cold_data import pools_of
 from local_files import md5_of
 from marks import release, shows
 from mounting import Mount, need_fuse
@@ -177,6 +178,29 @@ def a_tree_and_a_bucket_come_back_from_the_vault_while_a_leader_dies(t):
 @release
 def a_tree_and_a_bucket_come_back_from_minio_while_a_leader_dies(t):
     lose_tree_and_bucket(t, minio(t))
+
+
+@test
+def encrypted_keys_come_back_into_another_pool_without_the_vault(t):
+    _, site = site_with_vault(t, second_zdfs(t))
+    s3 = s3_of(administrator(site))
+    for bucket in "from", "into":
+        s3.put(f"/{bucket}")
+    site.ctl("pool", "create", "scratch", "--replicas", "1")
+    site.ctl("pool", "set", "scratch", "--vault", "off")
+    site.ctl("setattr", "--pool", "scratch", "/s3/from")
+    data = make_bytes(MIB + 5)
+    keys = {"own": (OWN_KEY, OWN_KEY), "server": ({SSE: "AES256"}, {})}
+    for key, (to_put, _) in keys.items():
+        s3.put(f"/from/{key}", data, to_put)
+    then = newest_point(site)
+    site.ctl("tasks", "pause", "move")
+    for key, (_, to_get) in keys.items():
+        done = restore(site, f"/s3/from/{key}", "--at", then, "--to", f"/s3/into/{key}")
+        check_equal(done["fetched_bytes"], 0, "the bytes from the vault")
+        check_equal(pools_of(site, f"/s3/into/{key}"), {"default"}, f"the pools of {key}")
+        s3.check_content(f"/into/{key}", data, headers=to_get)
+        check(site.ctl("--json", "stat", f"/s3/into/{key}").report["encrypted"], f"{key} is plain")
 
 
 @test

@@ -146,7 +146,7 @@ Result<bool> MoveQueue::may_follow(Look& look, ObjectId named, const NumberedObj
   met_hold_ = met_hold_ || (is_held && demand.arrived);
   DFS_VALUE(const bool unmet, look.demands.is_unmet(demand, id, row));
   if (!unmet) {
-    if (!file.follows->compresses || !demand.pool.row.compress) return false;
+    if (!file.follows->compresses) return false;
     DFS_VALUE(const auto pool, pool_of_object(look.rows, id, row));
     if (pool != demand.pool.row.id) return false;
     return needs_rewrite(look.rows, look.cluster, row, *pool);

@@ -15,12 +15,14 @@ struct BeginRetrieval {
   DFS_NUMBERED_MESSAGE(BeginRetrieval, 980, wish, point, is_directory)
 };
 
-// An object of the point. A restore may need it for a plain pool and for an encrypted one.
+// An object of the point. A restore holds one for each pool in whose directories files name it.
 struct FormerObject {
   ObjectId id = 0;
-  bool sealed = false;
+  bool sealed = false;    // that pool is encrypted
+  std::string pool = {};  // empty without OrderRow::proves
   auto operator<=>(const FormerObject&) const = default;
-  DFS_FIELDS(id, sealed)
+  static constexpr size_t kFieldsWrittenAlways = 2;
+  DFS_FIELDS(id, sealed, pool)
 };
 
 // What takes the place of such an object. Without content, the cluster still has the object itself.
@@ -33,7 +35,9 @@ struct RetrievedObject {
   uint64_t pack_offset = 0;              // or a member of the command's pack,
   std::vector<Slice> slices = {};        // or an index with the numbers of the point,
   std::vector<CommitFile> uploads = {};  // or one upload
-  DFS_FIELDS(former, pool, placed, entry, bytes, pack_offset, slices, uploads)
+  bool from_nodes = false;               // the content is a copy of what the cluster has
+  static constexpr size_t kFieldsWrittenAlways = 8;
+  DFS_FIELDS(former, pool, placed, entry, bytes, pack_offset, slices, uploads, from_nodes)
 };
 
 // The restore holds these objects until it ends.
@@ -89,9 +93,10 @@ struct RetrievedItem {
   RetrievedVersion version = {};
   std::string missed = {};  // not empty: why it does not come
   std::vector<std::string> notes = {};
-  bool mends = false;  // the cluster has this file or version, but cannot read its content
+  bool mends = false;     // the cluster has this file or version, but cannot read its content
+  std::string pool = {};  // as in FormerObject
   static constexpr size_t kFieldsWrittenAlways = 4;
-  DFS_FIELDS(kind, path, ino, inode, xattrs, sealed, row, version, missed, notes, mends)
+  DFS_FIELDS(kind, path, ino, inode, xattrs, sealed, row, version, missed, notes, mends, pool)
 };
 
 // Puts the next items into the tree. `unavailable`: the leader must look at them again.

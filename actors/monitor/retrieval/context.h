@@ -30,6 +30,7 @@ struct RetrievalContext : RetrievalWorld {
   JobGate& gate;
   uint64_t number = 0;
   bool is_own_point = false;
+  bool is_in_place = false;
   std::shared_ptr<LoadedPoint> point = {};
   std::shared_ptr<const PointPools> pools = {};
 

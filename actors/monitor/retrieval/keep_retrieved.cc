@@ -10,7 +10,8 @@ namespace {
 
 class ObjectIntake {
  public:
-  ObjectIntake(VersionedRows& rows, OrderRow& order) : rows_(rows), view_(order.view) {}
+  ObjectIntake(VersionedRows& rows, OrderRow& order)
+      : rows_(rows), view_(order.view), proves_(order.proves) {}
 
   Result<void> run(const KeepRetrieved& command) {
     if (!command.packs.empty()) DFS_CHECK(pack_.emplace(rows_, command.packs.front()).accept());
@@ -34,7 +35,8 @@ class ObjectIntake {
     if (pack_) return take_member(object, *pack_);
     if (is_index(object.former.id)) {
       std::vector<Slice> slices = object.slices;
-      if (!renumber(rows_, view_.number, object.former.sealed, slices)) return ObjectId{0};
+      const FormerObject& former = object.former;
+      if (!renumber(rows_, view_.number, former.sealed, former.pool, slices)) return ObjectId{0};
       return reasons_.make_index(std::move(slices));
     }
     DFS_VALUE(const auto row, rows_.get<ObjectRow>(keys::object(object.former.id)));
@@ -49,19 +51,19 @@ class ObjectIntake {
     DFS_VALUE(ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
     row.seal.made_for = upload.seal.made_for;
     reasons_.drop(id);
-    return note_fetched(id, std::move(row), object.placed);
+    return note_stored(id, std::move(row), object);
   }
 
   Result<ObjectId> take_member(const RetrievedObject& object, NewPack& pack) {
     const FileRange place{object.pack_offset, object.entry.length};
     DFS_VALUE(const ObjectId id, reasons_.make_member(pack, place));
     DFS_VALUE(ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
-    return note_fetched(id, std::move(row), object.placed);
+    return note_stored(id, std::move(row), object);
   }
 
-  ObjectId note_fetched(ObjectId id, ObjectRow row, bool is_placed) {
-    view_.fetched_bytes += row.size;
-    if (is_placed) mark_placed(rows_, row);
+  ObjectId note_stored(ObjectId id, ObjectRow row, const RetrievedObject& object) {
+    if (!object.from_nodes || !proves_) view_.fetched_bytes += row.size;
+    if (object.placed) mark_placed(rows_, row);
     rows_.put(keys::object(id), std::move(row));
     return id;
   }
@@ -81,15 +83,17 @@ class ObjectIntake {
 
   VersionedRows& rows_;
   RestoreProgress& view_;
+  const bool proves_;
   Reasons reasons_{rows_};
   std::optional<NewPack> pack_;
 };
 
 }  // namespace
 
-Result<void> renumber(Rows& rows, uint64_t order, bool sealed, std::vector<Slice>& slices) {
+Result<void> renumber(Rows& rows, uint64_t order, bool sealed, const std::string& pool,
+                      std::vector<Slice>& slices) {
   for (Slice& slice : slices) {
-    DFS_VALUE(const auto held, rows.get<HeldRow>(held_key(order, {slice.object, sealed})));
+    DFS_VALUE(const auto held, rows.get<HeldRow>(held_key(order, {slice.object, sealed, pool})));
     if (!held) return {Code::unavailable, "some content has left the cluster meanwhile"};
     slice.object = held->object;
   }

@@ -2,6 +2,7 @@
 
 #include "actors/archive/pool.h"
 #include "actors/monitor/jobs/proposal.h"
+#include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/retrieval/vault_object.h"
 
 namespace dfs::retrieval {
@@ -27,6 +28,28 @@ Result<void> MemberFetch::add(const PointObject& member, RetrievedObject wanted)
   const FormerObject former = wanted.former;
   pack.members.emplace(former, std::move(wanted));
   return {};
+}
+
+Task<Result<void>> MemberFetch::copy(ObjectId living, RetrievedObject wanted) {
+  Rows rows(context_.head.table);
+  DFS_CO_VALUE(const ObjectRow row, rows.require<ObjectRow>(keys::object(living)));
+  DFS_AWAIT(context_.pass_gate(row.size));
+  DFS_CO_CHECK(check_pool_room(context_.head, wanted.pool, next_[wanted.pool].bytes + row.size));
+  Found file;
+  file.inode.size = row.size;
+  file.inode.slices.push_back({0, row.size, living, 0});
+  const FileRange all{0, row.size};
+  DFS_CO_VALUE(SliceList list, slices_of(rows, context_.head.cluster, file, all,
+                                         context_.pool_keys.unwrapper(rows)));
+  list.path = "object " + std::to_string(living);
+  for (ObjectView& pack : list.objects)
+    pack.grant =
+        context_.grants.make(pack.layout.object, BlockRight::read, superuser(), list.routes);
+  DFS_AWAIT_VALUE(const std::vector<Payload> pieces, context_.nodes.read(std::move(list), all));
+  std::string content;
+  for (const Payload& piece : pieces) content += piece.view();
+  wanted.entry.length = row.size;
+  co_return DFS_AWAIT(append(std::move(wanted), std::move(content)));
 }
 
 Task<Result<void>> MemberFetch::note_for_later() {
@@ -99,15 +122,20 @@ Task<Result<void>> MemberFetch::unpack(ObjectId id, FormerPack pack) {
       damages_[member.former] = content.error().text;
       continue;
     }
-    NextPack& next = next_[member.pool];
-    if (!next.has_room_for(member)) DFS_AWAIT_OK(write(std::exchange(next, {})));
-    next.bytes += member.entry.length;
-    next.path_bytes += member.entry.path.size();
-    next.items.push_back({member.entry, std::move(*content)});
-    member.entry.path.clear();
-    member.entry.frames.clear();
-    next.members.push_back(std::move(member));
+    DFS_AWAIT_OK(append(std::move(member), std::move(*content)));
   }
+  co_return Result<void>();
+}
+
+Task<Result<void>> MemberFetch::append(RetrievedObject member, std::string content) {
+  NextPack& next = next_[member.pool];
+  while (!next.has_room_for(member)) DFS_AWAIT_OK(write(std::exchange(next, {})));
+  next.bytes += member.entry.length;
+  next.path_bytes += member.entry.path.size();
+  next.items.push_back({member.entry, std::move(content)});
+  member.entry.path.clear();
+  member.entry.frames.clear();
+  next.members.push_back(std::move(member));
   co_return Result<void>();
 }
 

@@ -17,6 +17,8 @@ class MemberFetch {
       : context_(context), damages_(damages) {}
 
   Result<void> add(const PointObject& member, RetrievedObject wanted);
+  // Reads the content from this member of the living cluster instead. Several flows may call.
+  Task<Result<void>> copy(ObjectId living, RetrievedObject wanted);
   bool has_members() const { return !packs_.empty(); }
   // Fetches nothing. A later flush() takes these members along when it reads their packs. They may
   // be too many for the memory, so the table of the point lists them.
@@ -42,6 +44,7 @@ class MemberFetch {
   Task<Result<void>> add_noted(ObjectId id, FormerPack* pack);
   Result<void> check_room(const FormerPack& pack);
   Task<Result<void>> unpack(ObjectId id, FormerPack pack);
+  Task<Result<void>> append(RetrievedObject member, std::string content);
   Task<Result<void>> write(NextPack next);
   Task<Result<void>> commit(const NextPack* next, WrittenPack pack);
 

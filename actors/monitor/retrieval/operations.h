@@ -20,6 +20,8 @@ Result<VaultRestoreList> list_restores(Rows& rows, const ListVaultRestores& requ
 // The order that ClearRetrievals works on next.
 Result<std::optional<OrderRow>> next_to_clear(Rows& rows);
 // Gives slices of the point the objects that the restore holds. `unavailable` if it lacks one.
-Result<void> renumber(Rows& rows, uint64_t order, bool sealed, std::vector<Slice>& slices);
+// `sealed` and `pool` are as in FormerObject.
+Result<void> renumber(Rows& rows, uint64_t order, bool sealed, const std::string& pool,
+                      std::vector<Slice>& slices);
 
 }  // namespace dfs::retrieval

@@ -67,7 +67,9 @@ Result<void> add_new_inode(Placing& placing, const Place& place, const Retrieved
   rows.insert(keys::inode(ino), inode);
   if (!item.xattrs.empty()) replace_xattrs(rows, ino, item.xattrs);
   DFS_CHECK(add_entry(rows, place, {ino, inode.type}));
-  note_new_inode(rows, placing.order.target(item.path), ino, inode);
+  const std::string path = placing.order.target(item.path);
+  DFS_CHECK(placing.check_content(path, {ino, inode}));
+  note_new_inode(rows, path, ino, inode);
   return inode.type == FileType::directory ? count(rows, 0, 1) : count(rows, 1, 0);
 }
 

@@ -1,6 +1,7 @@
 #include "actors/monitor/retrieval/placing.h"
 
 #include "actors/monitor/buckets/key_files.h"
+#include "actors/monitor/tree/followers.h"
 
 namespace dfs::retrieval {
 
@@ -53,7 +54,7 @@ Result<InodeRow> Placing::new_inode(const RetrievedItem& item) const {
   if (inode.size > 0) inode.etag = etag_of(former);  // else it would follow the inode number
   rows.date_content(inode);
   if (order.proves) inode.stamp = stamp_of_content(former.inode);
-  DFS_CHECK(renumber(rows, order.view.number, item.sealed, inode.slices));
+  DFS_CHECK(renumber(rows, order.view.number, item.sealed, item.pool, inode.slices));
   const std::string path = first_missing(rows, order.target(path_of_item(item)));
   const Result<bool> seals = goes_to_encrypted_pool(rows, path);
   if (seals && *seals && !item.sealed) {
@@ -83,6 +84,17 @@ Result<void> Placing::mend_file(const RetrievedItem& item, Found file) {
   reasons.add(added);
   rows.put(keys::inode(file.ino), std::move(file.inode));
   return {};
+}
+
+// Content keeps the compression that it has in the point. A move may also have taken copies from an
+// object since the leader has chosen it. Only a file in its former place may stay less safe.
+Result<void> Placing::check_content(const std::string& path, const Found& file) {
+  if (!order.proves || file.inode.type != FileType::file) return {};
+  DFS_VALUE(const std::string pool, pool_for(rows, path));
+  const Result<void> fits = sharing.check(file.inode, file.inode.slices, pool, path);
+  if (fits) return sharing.note_copy(file.ino);
+  if (fits.code() != Code::conflict) return fits;
+  return mark_follower(rows, file.ino, {.arrived = !order.is_in_place(), .compresses = true});
 }
 
 Result<Done> place_retrieved(VersionedRows& rows, const PlaceRetrieved& command) {

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "actors/monitor/content/sharing_rule.h"
 #include "actors/monitor/content/table_objects.h"
 #include "actors/monitor/retrieval/fates.h"
 #include "actors/monitor/retrieval/operations.h"
@@ -15,6 +16,7 @@ struct Placing {
   Reasons reasons{rows};
   std::set<std::string> keys_with_new_id = {};
   std::set<Ino> mended = {};  // a file may have several names
+  SharingRule sharing{rows};
 
   void add_note(const std::string& note);
   // The inode of the point as a new one of this cluster. The caller adds the reasons.
@@ -23,6 +25,8 @@ struct Placing {
   Result<void> take_objects(const RetrievedItem& item, InodeRow& inode) const;
   // The same for a file in the tree, with the reasons.
   Result<void> mend_file(const RetrievedItem& item, Found file);
+  // Lets the mover give the file at this path what its content still lacks of its pool.
+  Result<void> check_content(const std::string& path, const Found& file);
 };
 
 // place_names.cc

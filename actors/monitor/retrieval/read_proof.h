@@ -21,6 +21,8 @@ class ReadProof {
   // vault heals it first, as far as it can. Several flows may call.
   Task<Result<bool>> can_read(ObjectId named);
   Task<Result<bool>> can_read_all(std::vector<Slice> slices);
+  // A read has failed after the proof. So each object needs a new one.
+  void doubt_all() { verdicts_.clear(); }
   // Those that have come from the vault since the last call.
   uint64_t take_healed_bytes() { return std::exchange(healed_bytes_, 0); }
 

@@ -72,7 +72,10 @@ Task<Result<void>> RestoreRun::step() {
   std::erase_if(items, [](const RetrievedItem& each) { return each.kind == RetrievedKind::enter; });
   proof_.begin_page();
   if (damages_.size() > kRememberedObjectsMax) damages_.clear();
-  DFS_AWAIT_OK(gather(items, false));
+  if (const Result<void> gathered = DFS_AWAIT(gather(items, false)); !gathered) {
+    proof_.doubt_all();
+    co_return gathered;
+  }
   co_return DFS_AWAIT(place(items));
 }
 
@@ -83,6 +86,7 @@ Task<Result<void>> RestoreRun::open_point() {
   DFS_AWAIT_VALUE(context_.point, points_.load(open, order_.view.point));
   DFS_AWAIT_OK(confirm_point(open, order_.view.point));
   context_.is_own_point = order_.is_own_point;
+  context_.is_in_place = order_.is_in_place();
   if (!order_.is_own_point) DFS_AWAIT_OK(find_strangers());
   const auto load = [master = context_.head.settings.key_of_keys,
                      lacks = context_.point->lacks_objects()](Table& point) {
@@ -193,7 +197,8 @@ Task<Result<void>> RestoreRun::gather(Items items, bool surveys) {
     DFS_AWAIT_OK(gatherer.add(file.inode.slices, &**recipient));
   }
   DFS_AWAIT_OK(gatherer.flush());
-  for (const auto& [item, slices] : wanted) item->missed = gatherer.damage_of(slices, item->sealed);
+  for (const auto& [item, slices] : wanted)
+    item->missed = gatherer.damage_of(slices, item->sealed, item->pool);
   co_return Result<void>();
 }
 
@@ -227,6 +232,7 @@ Result<std::optional<Recipient>> RestoreRun::prepare(RetrievedItem& item,
   DFS_CHECK(name);
   const PoolView& usual = head.cluster.pool_or_default(*name);
   item.sealed = usual.encrypted;
+  if (order_.proves) item.pool = usual.name;
   if (!inode.content.bytes.empty()) {
     const PointObject content{.id = kSmallObjectBit, .bytes = {inode.content, inode.encrypted}};
     DFS_VALUE(const PoolView pool, gatherer.pool_for_object(content, usual));
@@ -240,8 +246,8 @@ Result<std::optional<Recipient>> RestoreRun::prepare(RetrievedItem& item,
   const int64_t written_ms =
       item.kind == RetrievedKind::file ? head.bus.wall_ms() : inode.content_ms();
   const Ino ino = order_.is_in_place() && order_.is_own_point ? item.ino : 0;
-  return std::optional(
-      Recipient{usual, {inode.size, order_.final_path(path), ino, inode.mode, written_ms}});
+  return std::optional(Recipient{
+      usual, {inode.size, order_.final_path(path), ino, inode.mode, written_ms}, item.pool});
 }
 
 Task<Result<void>> RestoreRun::place(Items items) {

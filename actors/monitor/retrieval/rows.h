@@ -66,7 +66,8 @@ inline std::string key_in(const char* kind, uint64_t order, uint64_t number) {
   return keys::numbered(keys::numbered(kind, order), number);
 }
 inline std::string held_key(uint64_t order, const FormerObject& former) {
-  return key_in(kHeld, order, former.id) + (former.sealed ? "s" : "");
+  return key_in(kHeld, order, former.id) + (former.sealed ? "s" : "") +
+         (former.pool.empty() ? "" : "/" + former.pool);
 }
 
 inline Result<std::vector<OrderRow>> all_orders(Rows& rows) {

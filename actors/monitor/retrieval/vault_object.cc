@@ -1,36 +1,15 @@
 #include "actors/monitor/retrieval/vault_object.h"
 
-#include "actors/archive/pool.h"
 #include "actors/monitor/cluster/pool_room.h"
+#include "actors/monitor/content/forwarders.h"
+#include "actors/monitor/jobs/carrier.h"
 #include "actors/monitor/jobs/proposal.h"
-#include "messages/crypto/cipher.h"
+#include "actors/monitor/retrieval/resealer.h"
 #include "messages/crypto/customer_key.h"
-#include "messages/encoding/crc32c.h"
 
 namespace dfs::retrieval {
 
 namespace {
-
-Error other_bytes() {
-  return {Code::corrupt, "the vault has other bytes for it"};
-}
-
-// The work on one part, for the pool.
-struct Resealing {
-  std::shared_ptr<const PartCipher> former;  // null: the object was plain
-  std::shared_ptr<const PartCipher> next;
-
-  Result<std::string> run(PartPlace place, const std::string& stored) const {
-    const size_t size = former ? content_bytes(stored.size(), former->unit()) : stored.size();
-    std::string part = stored;
-    part.resize(sealed_bytes(size, next->unit()));
-    auto* const out = reinterpret_cast<uint8_t*>(part.data());
-    const auto* const in = reinterpret_cast<const uint8_t*>(stored.data());
-    if (former && !former->open(place, in, stored.size(), out)) return other_bytes();
-    next->seal(place, out, size);
-    return part;
-  }
-};
 
 // Encryption binds the number of an object. So the new one gets a new key, and its parts are
 // encrypted anew. Only content with a customer's key stays as it is. Frames and compression stay.
@@ -40,17 +19,19 @@ class ObjectFetch {
       : context_(context),
         object_(object),
         wanted_(std::move(wanted)),
-        pool_(context.head.cluster.pool_or_default(wanted_.pool)),
-        source_(context, object.id_of_row(), object.saved.value_or(SavedRow())) {}
+        pool_(context.head.cluster.pool_or_default(wanted_.pool)) {}
 
-  Task<Result<void>> run() {
-    DFS_CO_CHECK(check_pool_room(context_.head, pool_.name, object_.row.size));
+  Task<Result<void>> run(ObjectId living) {
+    DFS_CO_CHECK(open_source(living));
+    DFS_CO_CHECK(check_pool_room(context_.head, pool_.name, source_.row.size));
     const FileRange first{0, 1};  // the lease of the upload must not wait for the bucket
-    DFS_AWAIT_OK(source_.read(first));
+    if (in_vault_) DFS_AWAIT_OK(in_vault_->read(first));
     DFS_CO_VALUE(const ObjectId id, context_.uploads.begin_own_upload());
     ObjectArrival order{
         id, {}, pool_.name, context_.grants.make(id, BlockRight::write, superuser())};
     DFS_CO_CHECK(choose_seal(id));
+    bytes_.emplace(context_.head.bus, std::bind_front(&ObjectFetch::read_source, this),
+                   source_.row.size, source_.row.block_bytes, ciphers_);
     order.label = label(id);
     order.read = std::bind_front(&ObjectFetch::read, this);
     order.commit = std::bind_front(&ObjectFetch::commit, this);
@@ -62,24 +43,42 @@ class ObjectFetch {
   }
 
  private:
-  uint64_t content_size() const { return object_.row.seal.content_size(object_.row.size); }
+  uint64_t content_size() const { return content_size_of(source_.row); }
 
+  Result<void> open_source(ObjectId living) {
+    if (living == 0) {
+      source_ = {object_.id_of_row(), object_.row};
+      in_vault_.emplace(context_, source_.id, object_.saved.value_or(SavedRow()));
+      return {};
+    }
+    Rows rows(context_.head.table);
+    DFS_VALUE(source_, follow_forwarder(rows, living));
+    return {};
+  }
+
+  Result<std::string> key_of_source() const {
+    const std::string purpose = object_key_purpose(source_.id);
+    if (in_vault_) return context_.pools->open(purpose, source_.row.seal.key.bytes);
+    Rows rows(context_.head.table);
+    return context_.pool_keys.unwrapper(rows)(purpose, source_.row.seal.key.bytes);
+  }
+
+  // The source may be the encrypted copy of an object that was plain in the point.
   Result<void> choose_seal(ObjectId id) {
-    const Seal& former = object_.row.seal;
+    const Seal& former = source_.row.seal;
     if (has_customer_key(former)) {
       seal_ = former;
-      seal_.made_for = former.bound_to(object_.id);
+      seal_.made_for = former.bound_to(source_.id);
       return {};
     }
     seal_.compression = former.compression;
-    if (!object_.is_encrypted() && !pool_.encrypted) return {};
-    seal_.framed = object_.is_encrypted() ? former.framed : pool_.frames;
-    if (object_.is_encrypted()) {
-      DFS_VALUE(const std::string key,
-                context_.pools->open(object_key_purpose(object_.id_of_row()), former.key.bytes));
-      ciphers_.former = std::make_shared<PartCipher>(
-          former.cipher, key, former.bound_to(object_.id_of_row()), former.framed);
+    if (former.cipher != Cipher::none) {
+      DFS_VALUE(const std::string key, key_of_source());
+      ciphers_.former = std::make_shared<PartCipher>(former.cipher, key,
+                                                     former.bound_to(source_.id), former.framed);
     }
+    if (!object_.is_encrypted() && !pool_.encrypted) return {};
+    seal_.framed = ciphers_.former ? former.framed : pool_.frames;
     PlanFile plan;
     plan.encrypts = true;
     plan.key.bytes = context_.head.settings.random_bytes(kKeyBytes);
@@ -92,7 +91,7 @@ class ObjectFetch {
   ObjectLabel label(ObjectId id) const {
     const PackEntry& file = wanted_.entry;
     FileHint hint{.size = seal_.stored_size(content_size()),
-                  .block_bytes = object_.row.block_bytes,
+                  .block_bytes = source_.row.block_bytes,
                   .mode = file.mode,
                   .written_ms = file.written_ms,
                   .seal = seal_,
@@ -106,45 +105,37 @@ class ObjectFetch {
     return {{}, std::move(hint)};
   }
 
+  Task<Result<std::string>> read_source(FileRange range) {
+    return in_vault_ ? in_vault_->read(range) : read_from_nodes(range);
+  }
+
+  // After a failure, the next step of the restore looks for a source again.
+  Task<Result<std::string>> read_from_nodes(FileRange range) {
+    DFS_AWAIT(context_.pass_gate(range.length));
+    DFS_CO_CHECK(context_.order());
+    const Leadership& head = context_.head;
+    DFS_CO_VALUE(const auto row, Rows(head.table).get<ObjectRow>(keys::object(source_.id)));
+    if (!row || !row->has_own_bytes()) {
+      co_return Error{Code::unavailable, "some content has left the cluster meanwhile"};
+    }
+    const SliceList object = stored_bytes_of(head.cluster, context_.grants, source_.id, *row);
+    const Result<std::vector<Payload>> pieces = DFS_AWAIT(context_.nodes.read(object, range));
+    if (!pieces) co_return Error{Code::unavailable, pieces.error().text};
+    std::string bytes;
+    for (const Payload& piece : *pieces) bytes += piece.view();
+    co_return bytes;
+  }
+
   Task<Result<std::string>> read(FileRange range) {
-    Task<Result<std::string>> flow = ciphers_.next ? read_resealed(range) : source_.read(range);
-    Result<std::string> bytes = co_await flow;
+    Result<std::string> bytes = DFS_AWAIT(bytes_->read(range));
     if (bytes.code() == Code::corrupt) damage_ = bytes.error();
     co_return bytes;
   }
 
-  Task<Result<std::string>> read_resealed(FileRange range) {
-    std::string bytes;
-    while (bytes.size() < range.length) {
-      const uint64_t offset = range.offset + bytes.size();
-      DFS_AWAIT_VALUE(const std::string part, reseal(offset / kPartBytes));
-      bytes.append(part, offset % kPartBytes, range.length - bytes.size());
-    }
-    co_return bytes;
-  }
-
-  FileRange source_of(uint64_t part) const {
-    const uint64_t step = ciphers_.former ? kPartBytes : seal_.decrypted_size(kPartBytes);
-    return {part * step, std::min(step, object_.row.size - part * step)};
-  }
-
-  Task<Result<std::string>> reseal(uint64_t part) {
-    DFS_AWAIT_VALUE(std::string stored, source_.read(source_of(part)));
-    if (part >= sums_.size()) sums_.resize(part + 1);
-    sums_[part] = crc32c(stored);
-    const uint64_t parts = object_.row.block_bytes / kPartBytes;
-    const PartPlace place{static_cast<uint32_t>(part / parts), static_cast<uint32_t>(part % parts)};
-    auto work = [ciphers = ciphers_, place, stored = std::move(stored)] {
-      return ciphers.run(place, stored);
-    };
-    co_return DFS_AWAIT(archive::on_pool(context_.head.bus, std::move(work)));
-  }
-
   Task<Result<void>> commit(CommitFile upload) {
-    uint32_t sum = ciphers_.next ? 0 : upload.crc32c;
-    for (size_t i = 0; i < sums_.size(); ++i)
-      sum = crc32c_combine(sum, sums_[i], source_of(i).length);
-    if (sum != object_.row.crc32c) co_return damage_.emplace(other_bytes());
+    if (bytes_->crc32c_of_source(upload.crc32c) != source_.row.crc32c) {
+      co_return damage_.emplace(other_bytes());
+    }
     upload.path = "/";
     upload.grant = {};
     upload.size = content_size();
@@ -160,10 +151,11 @@ class ObjectFetch {
   const RetrievedObject wanted_;
   const PoolView pool_;
   Seal seal_;
-  Resealing ciphers_;
-  std::vector<uint32_t> sums_;  // of the source of each part
+  NumberedObject source_;
+  std::optional<VaultObject> in_vault_;  // nothing: the nodes have the source
+  Resealer::Ciphers ciphers_;
+  std::optional<Resealer> bytes_;
   std::optional<Error> damage_;
-  VaultObject source_;
 };
 
 }  // namespace
@@ -190,9 +182,9 @@ Result<void> check_pool_room(const Leadership& head, const std::string& pool, ui
 }
 
 Task<Result<void>> fetch_object(const RetrievalContext* context, PointObject object,
-                                RetrievedObject wanted) {
+                                RetrievedObject wanted, ObjectId living) {
   ObjectFetch fetch(*context, object, std::move(wanted));
-  const Result<void> fetched = DFS_AWAIT(fetch.run());
+  const Result<void> fetched = DFS_AWAIT(fetch.run(living));
   DFS_AWAIT(sleep(context->head.bus, Duration::zero()));  // not on the stack of one of its flows
   co_return fetched;
 }

@@ -1,4 +1,4 @@
-// Reads an object of a point from the bucket, and stores it under a new number.
+// Reads an object of a point from the bucket or from the nodes, and stores it under a new number.
 #pragma once
 
 #include "actors/monitor/retrieval/context.h"
@@ -21,8 +21,9 @@ class VaultObject {
 // `no_space` if the pool cannot take so many bytes.
 Result<void> check_pool_room(const Leadership& head, const std::string& pool, uint64_t bytes);
 
-// The restore then holds the object. `corrupt` as above.
+// The restore then holds the object. `corrupt` as above. `living` is an object of the cluster with
+// the same content; 0: it must come from the bucket.
 Task<Result<void>> fetch_object(const RetrievalContext* context, PointObject object,
-                                RetrievedObject wanted);
+                                RetrievedObject wanted, ObjectId living);
 
 }  // namespace dfs::retrieval

@@ -15,7 +15,7 @@ struct FollowRow {
   // It has come from a less safe place. So content also follows if a user has chosen its pool, or
   // if it only lacks encryption.
   bool arrived = false;
-  bool compresses = false;  // it shares content that nobody may have tried to compress
+  bool compresses = false;  // the mover gives its content the compression of its pool
   DFS_FIELDS(since, arrived, compresses)
 };
 
