@@ -333,6 +333,8 @@ dfs_library(dfs_monitor
   retrieval/placing.cc
   retrieval/point_cache.cc
   retrieval/point_content.cc
+  retrieval/point_healer.cc
+  retrieval/point_reader.cc
   retrieval/point_walk.cc
   retrieval/read_proof.cc
   retrieval/resealer.cc

@@ -460,6 +460,8 @@ constexpr OperationRow kRows[] = {
     log_only<NoteHealed, note_healed, kFencingLevel>(kLeavesDirectories),
     log_only<HealSuccessor, heal_successor, kSafeDefaultsLevel>(kLeavesDirectories),
     log_only<HealMembers, heal_members, kSafeDefaultsLevel>(kLeavesDirectories),
+    log_only<HealFromPoint, heal_from_point, kSafeDefaultsLevel>(kLeavesDirectories),
+    log_only<ReleaseSourcePoints, give_up_source_points, kSafeDefaultsLevel>(kLeavesDirectories),
     log_only<WalkForVault, walk_for_vault, kServersLevel>(kLeavesDirectories),
     log_only<NoteSent, note_sent, kServersLevel>(kLeavesDirectories),
     log_only<NoteChain, note_chain, kServersLevel>(kLeavesDirectories),

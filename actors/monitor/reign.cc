@@ -30,7 +30,10 @@ Reign::Reign(const World& world)
       vault({world.head, world.disk, world.pack_store, world.grants, world.pool_keys, uploads,
              [this] { return jobs.is_short_of_space(); },
              [this] { return !archiving || archiving->is_outdated() || archiving->awaits_nodes(); },
-             machinery_of(world.head.settings)}),
+             machinery_of(world.head.settings),
+             [this](ObjectId lost, ChunkWindow::Gate gate) {
+               return retriever.healer().heal(lost, std::move(gate));
+             }}),
       retriever({world.head, world.disk, world.pack_store, world.grants, world.pool_keys, uploads,
                  vault.connection(), vault.fetcher()}),
       jobs({world.head, world.pack_store, world.grants, world.pool_keys, uploads, space, mounts,

@@ -175,6 +175,7 @@ dfs_test_suite(sim_vault
   everything/formats_test.cc
   everything/vault_restore_test.cc
   everything/vault_test.cc
+  vault/healing_test.cc
   vault/restore_pools_test.cc
   vault/restore_proofs_test.cc
   LIBS dfs_everything_simulation)

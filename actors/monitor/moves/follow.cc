@@ -3,6 +3,7 @@
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/moves/operations.h"
+#include "actors/monitor/rows/predecessor_rows.h"
 #include "actors/monitor/tree/followers.h"
 #include "actors/monitor/tree/names.h"
 
@@ -23,6 +24,22 @@ Result<void> place_rewritten(VersionedRows& rows, const InodeRow& file, uint64_t
     return false;
   };
   DFS_CHECK(visit_slices(rows, file.slices, offset, offset + 1, place));
+  return {};
+}
+
+// The vault has these bytes only in the former objects. Tiny ones travel with the table for good.
+Result<void> note_for_vault(VersionedRows& rows, Ino ino, const InodeRow& file,
+                            const CommitWrites& writes) {
+  DFS_VALUE(const auto vault, vault_of(rows));
+  if (!vault || vault->role != VaultRole::writer) return {};
+  const auto note = [&](const Slice& slice) -> Result<bool> {
+    DFS_VALUE(const ObjectRow row, rows.require<ObjectRow>(keys::object(slice.object)));
+    const FileRangesRow ranges{ino, writes.version, writes.ranges, writes.crc32c};
+    if (row.size != 0) rows.insert(keys::file_ranges(slice.object), ranges);
+    return false;
+  };
+  const uint64_t offset = writes.ranges.front().offset;
+  DFS_CHECK(visit_slices(rows, file.slices, offset, offset + 1, note));
   return {};
 }
 
@@ -64,6 +81,7 @@ Result<Done> finish_file_rewrite(VersionedRows& rows, const FinishFileRewrite& c
   if (command.placed) {
     DFS_CHECK(place_rewritten(rows, file, writes.ranges.front().offset, command.pool));
   }
+  DFS_CHECK(note_for_vault(rows, reply.info.ino, file, writes));
   if (file.encrypted) return Done{};
   const auto is_encrypted = [&](ObjectId id, const ObjectRow& row) -> Result<bool> {
     DFS_VALUE(const KeyId own, key_of_object(rows, id, row));

@@ -69,17 +69,19 @@ uint32_t stamp_of_content(const InodeRow& file) {
 }
 
 // A writer may have amended an unfinished version, and kept all these marks. Without a checksum,
-// they also fit other bytes that another timeline has written.
+// they also fit other bytes that another timeline has written. A rewrite of the whole file gives it
+// a checksum, and keeps its content.
 bool has_same_content(const OrderRow& order, const Found& present, const Found& former) {
   const auto marks = [](const InodeRow& each) {
-    return std::tie(each.type, each.created_ms, each.version, each.size, each.crc32c, each.device);
+    return std::tie(each.type, each.created_ms, each.version, each.size, each.device);
   };
   if (marks(present.inode) != marks(former.inode)) return false;
+  const bool has_sums = !present.inode.crc32c_unknown && !former.inode.crc32c_unknown;
+  if ((has_sums || !order.proves) && present.inode.crc32c != former.inode.crc32c) return false;
   if (former.inode.type != FileType::file) return present.inode.content == former.inode.content;
   const bool may_be_amended = former.inode.unfinished && present.ino == former.ino &&
                               present.inode.last_change() != former.inode.last_change();
   if (may_be_amended || etag_of(present) != etag_of(former)) return false;
-  const bool has_sums = !present.inode.crc32c_unknown && !former.inode.crc32c_unknown;
   const bool is_own_file = order.is_own_point && present.ino == former.ino;
   return !order.proves || has_sums || is_own_file ||
          stamp_of_content(present.inode) == stamp_of_content(former.inode);

@@ -11,7 +11,7 @@ namespace dfs::retrieval {
 namespace {
 
 constexpr size_t kPageMemoryBytes = 16 << 20;
-constexpr uint64_t kPageContentBytes = 1 << 30;
+constexpr uint64_t kPageFileBytes = 1 << 30;
 constexpr size_t kWalkedPathBytesMax = 32 << 10;
 
 class PointWalk {
@@ -47,7 +47,7 @@ class PointWalk {
   // The cursor cannot stand behind `enter`.
   bool is_full() const {
     return (items_.size() >= kPageItemsMax || memory_ >= kPageMemoryBytes ||
-            content_ >= kPageContentBytes) &&
+            content_ >= kPageFileBytes) &&
            items_.back().kind != RetrievedKind::enter;
   }
 

@@ -61,6 +61,7 @@ void Retriever::begin(JobRunner& runner) {
 void Retriever::stop() {
   runner_ = nullptr;
   runs_.clear();
+  healer_.stop();
   points_.stop();
 }
 

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/monitor/jobs/job_runner.h"
-#include "actors/monitor/retrieval/context.h"
+#include "actors/monitor/retrieval/point_healer.h"
 
 namespace dfs::retrieval {
 
@@ -16,7 +16,10 @@ class Retriever final : public LeaderJob {
   static constexpr JobLane kClearing = 0;
 
   explicit Retriever(const RetrievalWorld& world)
-      : LeaderJob(job::kVaultRestore), world_(world), points_(world.head, world.disk) {}
+      : LeaderJob(job::kVaultRestore),
+        world_(world),
+        points_(world.head, world.disk),
+        healer_(world_, points_) {}
 
   JobPace pace() const override;
   std::vector<JobLane> lanes() const override;
@@ -27,6 +30,7 @@ class Retriever final : public LeaderJob {
   void stop();  // after the runner
   void applied(const Command& command);
   PointCache& points() { return points_; }
+  PointHealer& healer() { return healer_; }  // for the job "fetch"
   // Why a running restore waits.
   std::string trouble_of(uint64_t number) const;
 
@@ -36,6 +40,7 @@ class Retriever final : public LeaderJob {
 
   const RetrievalWorld world_;
   PointCache points_;
+  PointHealer healer_;
   std::map<uint64_t, std::shared_ptr<RestoreRun>> runs_;
   JobRunner* runner_ = nullptr;  // null: the job does not run
 };

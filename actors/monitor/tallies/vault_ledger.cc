@@ -149,16 +149,19 @@ Result<void> follow_for_vault(PendingRows& rows, uint32_t level) {
   rows.visit_changes(keys::kSnapshot, [&](auto&, auto& before, auto&) {
     has_new_snapshot = has_new_snapshot || !before;
   });
-  if (!has_objects && !has_new_snapshot) return {};
+  std::vector<ObjectId> gone;
+  if (level >= kSafeDefaultsLevel) gone = gone_from_heads(rows);
+  if (!has_objects && !has_new_snapshot && gone.empty()) return {};
   DFS_VALUE(auto vault, vault_of(rows));
   if (!vault) return {};
   const std::string unchanged = encode_row(*vault);
   VaultLedger ledger(rows, *vault);
   DFS_VALUE(const std::vector<ChangedObject> changes, changed_objects(rows));
-  std::vector<ObjectId> with_predecessors;
+  std::set<ObjectId> with_predecessors;
   if (level >= kSafeDefaultsLevel && vault->role == VaultRole::writer) {
-    DFS_VALUE(with_predecessors, note_predecessors(rows, changes));
+    DFS_VALUE(with_predecessors, note_predecessors(rows, changes, vault->point));
   }
+  DFS_CHECK(forget_file_ranges(rows, gone));
   for (const ChangedObject& each : changes) {
     DFS_CHECK(ledger.follow(each.id, each.before ? &*each.before : nullptr,
                             each.now ? &*each.now : nullptr));

@@ -172,7 +172,21 @@ struct HealSuccessor {
   DFS_NUMBERED_MESSAGE(HealSuccessor, 990, lost, stored, crc32c)
 };
 
-// The leader has copied members of a lost pack from its predecessors into a new pack.
+// The leader has stored the content of a lost object anew. It has read it from a source point.
+struct HealFromPoint {
+  ObjectId lost = 0;
+  StoredObject stored = {};
+  uint32_t crc32c = 0;  // of the content
+  DFS_NUMBERED_MESSAGE(HealFromPoint, 1180, lost, stored, crc32c)
+};
+
+// The source points of this lost object lack the rest of its content. Pruning may delete them.
+struct ReleaseSourcePoints {
+  ObjectId lost = 0;
+  DFS_NUMBERED_MESSAGE(ReleaseSourcePoints, 1181, lost)
+};
+
+// The leader has copied members of a lost pack from the vault into a new pack.
 struct HealMembers {
   StoredPack pack = {};
   std::vector<PackMove> moves = {};  // as in PackObjects

@@ -266,6 +266,8 @@ Task<Result<void>> Fetcher::bring(ObjectId id, ObjectRow row, JobGate* gate,
   bool has_come = saved && !damage;
   if (!has_come) {
     DFS_AWAIT_VALUE(has_come, heal_from_predecessors(&world_, &connection_, id, before_bytes));
+    DFS_AWAIT_VALUE(const bool is_in_point, world_.heal_from_points(id, before_bytes));
+    has_come = has_come || is_in_point;
   }
   if (has_come && row.absence == Absence::none) ++healed_;
   // A pack stays in the vault if no predecessor has some of its members.

@@ -24,7 +24,8 @@ Result<std::optional<ObjectRow>> healable_object(Table& table, ObjectId id) {
   DFS_VALUE(const auto saved, sent_object(rows, id));
   if (saved) return row;
   DFS_VALUE(const auto predecessors, table.get(keys::predecessors(id)));
-  if (!predecessors) row.reset();
+  DFS_VALUE(const auto points, table.get(keys::source_points(id)));
+  if (!predecessors && !points) row.reset();
   return row;
 }
 

@@ -11,7 +11,7 @@
 
 namespace dfs {
 
-// Nothing unless the object lives and belongs on the nodes, and the vault has it or predecessors.
+// Nothing unless the object lives and belongs on the nodes, and the vault may have its content.
 Result<std::optional<ObjectRow>> healable_object(Table& table, ObjectId id);
 
 class LossSearch {

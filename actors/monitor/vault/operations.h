@@ -43,6 +43,8 @@ Result<Done> note_lost(VersionedRows& rows, const NoteLost& command);
 // heal_operations.cc
 Result<Done> heal_successor(VersionedRows& rows, const HealSuccessor& command);
 Result<Done> heal_members(VersionedRows& rows, const HealMembers& command);
+Result<Done> heal_from_point(VersionedRows& rows, const HealFromPoint& command);
+Result<Done> give_up_source_points(VersionedRows& rows, const ReleaseSourcePoints& command);
 
 // shapes.cc
 Result<Done> regain_shape(VersionedRows& rows, const RegainShape& command);

@@ -2,7 +2,6 @@
 
 #include "actors/archive/pool.h"
 #include "actors/monitor/content/member_secret.h"
-#include "actors/monitor/jobs/pack_draft.h"
 #include "actors/monitor/jobs/proposal.h"
 #include "actors/monitor/leader/uploads.h"
 #include "actors/monitor/rows/predecessor_rows.h"
@@ -103,13 +102,8 @@ class PredecessorFetch {
     const auto draft = std::make_shared<PackDraft>(PackDraft{pool_.id});
     for (const Predecessor& former : *all) DFS_AWAIT_OK(read_members(&former, draft));
     if (draft->moves.empty()) co_return false;
-    refresh_paths(rows, *draft);
-    name_members(*draft, secret_);
-    PackOrder order{.items = std::move(draft->items), .pool = pool_.name};
-    order.pool_key = pack.pool_key();
-    order.commit = std::bind_front(&PredecessorFetch::commit_pack, this, draft->moves);
-    order.failed = [this](ObjectId id) { world_.uploads.give_up(id, pool_.id); };
-    DFS_AWAIT_OK(world_.nodes.write(std::move(order)));
+    draft->pool_key = pack.pool_key();
+    DFS_AWAIT_OK(store_healed_members(&head_, &world_.nodes, &world_.uploads, std::move(*draft)));
     co_return true;
   }
 
@@ -142,26 +136,41 @@ class PredecessorFetch {
     co_return Result<void>();
   }
 
-  Task<Result<void>> commit_pack(std::vector<PackMove> moves, WrittenPack pack) {
-    for (size_t i = 0; i < moves.size(); ++i) moves[i].pack_offset = pack.offsets[i];
-    pack.stored.object.grant = {};
-    DFS_CO_CHECK(end_transit(head_.settings.transit_keys(), pack.stored));
-    const HealMembers command{pack.stored, std::move(moves)};
-    DFS_AWAIT_OK(apply_command(head_, command));
-    world_.uploads.end_own_upload(pack.stored.object.layout.object);
-    co_return Result<void>();
-  }
-
   const VaultWorld& world_;
   const Leadership& head_;
   VaultConnection& connection_;
   const ObjectId lost_;
   const ChunkWindow::Gate gate_;
   PoolView pool_;
-  std::string secret_;  // of the proofs in labels and tables
+  std::string secret_;  // of the proofs in labels
 };
 
+Task<Result<void>> commit_healed_pack(const Leadership* head, UploadKeeper* uploads,
+                                      std::vector<PackMove> moves, WrittenPack pack) {
+  for (size_t i = 0; i < moves.size(); ++i) moves[i].pack_offset = pack.offsets[i];
+  pack.stored.object.grant = {};
+  DFS_CO_CHECK(end_transit(head->settings.transit_keys(), pack.stored));
+  const HealMembers command{pack.stored, std::move(moves)};
+  DFS_AWAIT_OK(apply_command(*head, command));
+  uploads->end_own_upload(pack.stored.object.layout.object);
+  co_return Result<void>();
+}
+
 }  // namespace
+
+Task<Result<void>> store_healed_members(const Leadership* head, PackStore* nodes,
+                                        UploadKeeper* uploads, PackDraft draft) {
+  Rows rows(head->table);
+  DFS_CO_VALUE(const std::string secret,
+               member_secret(rows, head->settings.archive.secret.first()));
+  refresh_paths(rows, draft);
+  name_members(draft, secret);
+  PackOrder order{.items = std::move(draft.items), .pool = head->cluster.pool(draft.pool).name};
+  order.pool_key = draft.pool_key;
+  order.commit = std::bind_front(commit_healed_pack, head, uploads, draft.moves);
+  order.failed = [uploads, pool = draft.pool](ObjectId id) { uploads->give_up(id, pool); };
+  co_return DFS_AWAIT(nodes->write(std::move(order)));
+}
 
 Task<Result<bool>> heal_from_predecessors(const VaultWorld* world, VaultConnection* connection,
                                           ObjectId lost, ChunkWindow::Gate gate) {

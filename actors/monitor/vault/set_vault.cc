@@ -186,8 +186,9 @@ Result<Pruned> clear_vault(VersionedRows& rows, const ClearVault& command) {
   DFS_VALUE(const auto vault, rows.get<VaultRow>(keys::kVault));
   if (!vault || vault->role != VaultRole::removed) return Pruned{};
   Pruned done;
-  for (const std::string_view prefix : {keys::kSaved, keys::kVaultQueue, keys::kOwnPoints,
-                                        keys::kPredecessors, keys::kKeptForNew}) {
+  for (const std::string_view prefix :
+       {keys::kSaved, keys::kVaultQueue, keys::kOwnPoints, keys::kPredecessors, keys::kKeptForNew,
+        keys::kSourcePoints, keys::kKeptPoints, keys::kFileRanges}) {
     DFS_VALUE(const auto found, rows.first_keys(std::string(prefix), command.limit));
     for (const std::string& key : found) rows.erase<MarkRow>(key);
     done.more = done.more || found.size() == command.limit;

@@ -1,6 +1,7 @@
 #include "actors/monitor/vault/table_prune.h"
 
 #include "actors/monitor/jobs/proposal.h"
+#include "actors/monitor/rows/predecessor_rows.h"
 
 namespace dfs {
 
@@ -21,7 +22,9 @@ bool is_young_in_bucket(const JudgedPoint& point, std::optional<int64_t> bucket_
 
 Task<Result<void>> TablePrune::run() {
   if (!inspection_.deletes()) co_return Result<void>();
-  const JudgedPoint floor = newest_old_point();
+  Rows rows(head_.table);
+  DFS_CO_VALUE(const VaultPoint kept, first_kept_point(rows));
+  const JudgedPoint floor = newest_old_point(kept);
   if (floor.base == 0) co_return Result<void>();
   DFS_AWAIT_OK(forget_points_before(floor.name));
   DFS_AWAIT_OK(remove_points_before(floor.name));
@@ -33,7 +36,7 @@ Task<Result<void>> TablePrune::run() {
 
 // It stays, because it has the state at the beginning of the kept time. So it must not be lost.
 // A younger point is never the floor: a former leader may still write one before it.
-JudgedPoint TablePrune::newest_old_point() {
+JudgedPoint TablePrune::newest_old_point(const VaultPoint& kept) {
   if (head_.replica.doubts_time()) {
     inspection_.found.refusal = "the heads doubt their clocks, so they delete nothing";
     return {};
@@ -47,6 +50,7 @@ JudgedPoint TablePrune::newest_old_point() {
   for (const JudgedPoint& point : points_) {
     if (point.name.time_ms > old_ms || is_young_in_bucket(point, inspection_.bucket_ms, keep_ms))
       break;
+    if (point.name > kept) break;  // a healing may need the points so far
     if (point.base != 0) newest = point;
   }
   return newest;

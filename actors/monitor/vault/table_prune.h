@@ -15,7 +15,7 @@ class TablePrune {
   const VaultPoint& floor() const { return floor_.name; }
 
  private:
-  JudgedPoint newest_old_point();
+  JudgedPoint newest_old_point(const VaultPoint& kept);
   bool is_restore_young(int64_t keep_ms) const;
   Task<Result<void>> forget_points_before(VaultPoint floor);
   Task<Result<void>> remove_points_before(VaultPoint floor);

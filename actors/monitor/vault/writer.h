@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "actors/monitor/vault/checks.h"
+#include "actors/monitor/vault/chunk_window.h"
 #include "actors/monitor/vault/point_maker.h"
 
 namespace dfs {
@@ -22,6 +23,8 @@ struct VaultWorld {
   std::function<bool()> is_short_of_space;
   std::function<bool()> may_be_outdated;  // the heads may run on an old copy of their data
   archive::Machinery machinery;           // for the tables of points
+  // As retrieval::PointHealer::heal().
+  std::function<Task<Result<bool>>(ObjectId lost, ChunkWindow::Gate gate)> heal_from_points;
 };
 
 class VaultWriter final : public LeaderJob {
