@@ -1,5 +1,6 @@
 #include "actors/gateway/front.h"
 
+#include "actors/gateway/http/conditions.h"
 #include "actors/gateway/http/gzip.h"
 #include "actors/gateway/http/text.h"
 #include "actors/gateway/metrics.h"
@@ -18,6 +19,18 @@ constexpr const char* kContentPolicy =
     "media-src 'self' blob:; connect-src 'self'; font-src 'self'; frame-src 'self'; manifest-src "
     "'self'; "
     "form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+// A change that ignored a condition would let each of several writers win. Clients of tus send the
+// headers of their POST with each request.
+Result<void> check_conditions_known(const Route& route, const HttpRequest& request) {
+  if (is_among(request.method, "GET HEAD OPTIONS") || is_for_tus(request)) return {};
+  for (const char* name : {"If-Match", "If-None-Match", "If-Unmodified-Since"}) {
+    if (!request.headers.contains(lower_case(name)) || is_among(name, route.headers)) continue;
+    return Error{Code::invalid, request.method + " " + route.path + " cannot obey " + name +
+                                    ", so it has changed nothing; leave the header out"};
+  }
+  return {};
+}
 
 bool changes(const HttpRequest& request) {
   return request.method != "GET" && request.method != "HEAD";
@@ -128,6 +141,7 @@ Answered Front::serve(Match match, std::shared_ptr<HttpRequest> request) {
   const Admission admission = match.route->admission;
   const Result<std::shared_ptr<Session>> session = session_of(*request, admission);
   if (!session && admission != Admission::anybody) co_return session.error();
+  DFS_CO_CHECK(check_conditions_known(*match.route, *request));
   Call call = call_for(request);
   if (session) call.session = *session;
   DFS_CO_CHECK(request->take_share(call.session->party_of(*request)));

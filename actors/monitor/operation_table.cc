@@ -11,6 +11,7 @@
 #include <tuple>
 #include <type_traits>
 
+#include "actors/monitor/buckets/conditional_documents.h"
 #include "actors/monitor/buckets/expiry.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/cluster/operations.h"
@@ -30,6 +31,7 @@
 #include "actors/monitor/secrets/key_copies.h"
 #include "actors/monitor/secrets/operations.h"
 #include "actors/monitor/sharing/operations.h"
+#include "actors/monitor/tree/conditional_rename.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/vault/operations.h"
 #include "actors/monitor/vault/saved_kit.h"
@@ -205,6 +207,7 @@ constexpr OperationRow kRows[] = {
     change<MakeDir, make_dir>(Access::users, kLeavesDirectories),
     change<MakeLink, make_link>(Access::users, kLeavesDirectories),
     change<Rename, rename>(Access::users),
+    change<RenameIfUnchanged, rename_if_unchanged, kSafeDefaultsLevel>(Access::users),
     change<Remove, remove>(Access::users),
     change<SetAttributes, set_attributes>(Access::users),
     change<SetXattr, set_xattr>(Access::users, kLeavesDirectories),
@@ -268,6 +271,7 @@ constexpr OperationRow kRows[] = {
     question<ListParts, list_parts>(Access::users),
     question<ReadKeyEvents, &TableQuestions::read_key_events>(Access::users, kSparesLeases),
     change<ChangeBucket, change_bucket, 3>(Access::users),
+    change<SetDocumentsIfUnchanged, set_documents_if_unchanged, kSafeDefaultsLevel>(Access::users),
     change<SetBucketQuota, set_bucket_quota, kServersLevel>(Access::users),
     question<PreviewExpiry, &TableQuestions::preview_expiry>(Access::users),
     change<PutKey, put_key, 3>(Access::users),

@@ -43,10 +43,12 @@ class Client(SharedClient):
         return open_file(self, os.fspath(path), mode, buffering, encoding, errors, newline, stream)
 
     def put(self, source: BinaryIO | bytes, path: str, mode: int = 0o644, block_bytes: int = 0,
-            expected_version: int = core.UNKNOWN, modified_ns: int | None = None) -> Fields:
+            expected_version: int = core.UNKNOWN, modified_ns: int | None = None,
+            expected_ino: int = 0) -> Fields:
         """Makes a file of what `source` has, or gives it that as new content, all at once. On
         return it is on stable storage. With `expected_version` Conflict unless the file has that
-        one, and with 0 Exists when there is one. `mode` is that of a new file."""
+        one, and with 0 Exists when there is one. Versions count within one file, which
+        `expected_ino` names. `mode` is that of a new file."""
         file = io.BytesIO(source) if isinstance(source, (bytes, bytearray, memoryview)) else source
         draft = Draft(self, path, mode, _size_of(file), block_bytes)
         try:
@@ -54,7 +56,7 @@ class Client(SharedClient):
                 draft.write(data)
             given = {} if modified_ns is None else {"set_modified": True,
                                                     "modified_ns": modified_ns}
-            return draft.commit(expected_version, given=given)
+            return draft.commit(expected_version, given=given, expected_ino=expected_ino)
         finally:
             draft.discard()
 

@@ -489,14 +489,17 @@ class Client:
                     news.recv_multipart()
 
     def put(self, source: BinaryIO | bytes, path: str, mode: int = 0o644, block_bytes: int = 0,
-            expected_version: int = UNKNOWN, modified_ns: int | None = None) -> dict:
+            expected_version: int = UNKNOWN, modified_ns: int | None = None,
+            expected_ino: int = 0) -> dict:
         """Makes a file of what `source` has, or gives it that as new content, all at once. On
         return it is on stable storage. With `expected_version` Conflict unless the file has that
-        one, and with 0 Exists when there is one. `mode` is that of a new file."""
+        one, and with 0 Exists when there is one. Versions count within one file, which
+        `expected_ino` names. `mode` is that of a new file."""
         file = io.BytesIO(source) if isinstance(source, (bytes, bytearray)) else source
         start = file.read(INLINE_BYTES + 1)
         given = {} if modified_ns is None else {"set_modified": True, "modified_ns": modified_ns}
-        commit = {"path": path, "mode": mode, "expected_version": expected_version, "given": given}
+        commit = {"path": path, "mode": mode, "expected_version": expected_version, "given": given,
+                  "expected_ino": expected_ino}
         if len(start) <= INLINE_BYTES:
             return self.ask(COMMIT, **commit, size=len(start), crc32c=crc32c(start), content=start)
         size = UNKNOWN

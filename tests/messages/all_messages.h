@@ -58,6 +58,7 @@
 #include "messages/doors/bucket_owners.h"
 #include "messages/doors/bucket_rules.h"
 #include "messages/doors/buckets.h"
+#include "messages/doors/conditions.h"
 #include "messages/doors/fences.h"
 #include "messages/doors/found_packs.h"
 #include "messages/doors/joined.h"

@@ -59,6 +59,9 @@ TEST_SUITE("messages") {
     CHECK(reason<ShowFence>([](auto& m) { m.fence = 0; }) == "fence is missing");
     CHECK(reason<Rename>([](auto& m) { m.from = "/.."; }) == why);
     CHECK(reason<Rename>([](auto& m) { m.to = "/.."; }) == why);
+    CHECK(reason<RenameIfUnchanged>([](auto& m) { m.from = "/.."; }) == why);
+    CHECK(reason<RenameIfUnchanged>([](auto& m) { m.to = "/.."; }) == why);
+    CHECK(reason<SetDocumentsIfUnchanged>([](auto& m) { m.bucket = "/.."; }) == why);
     CHECK(reason<Remove>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<PlanFile>([](auto& m) { m.path = "/.."; }) == why);
     CHECK(reason<CommitFile>([](auto& m) { m.path = "/.."; }) == why);

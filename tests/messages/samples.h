@@ -150,6 +150,10 @@ inline void give_special_values(KeyView& view) {
 inline void give_special_values(ChangeBucket& request) {
   request.documents = {{document::kOwnership, "ObjectWriter"}};
 }
+inline void give_special_values(SetDocumentsIfUnchanged& request) {
+  request.documents = {{document::kOwnership, "ObjectWriter"}};
+  request.expected = {{document::kOwnership, "BucketOwnerEnforced"}};
+}
 inline void give_special_values(GetTreeSizes& request) {
   request.paths = {"/s3/bucket"};
 }

@@ -81,7 +81,8 @@ def s3_reads_parts_and_deletes_on_conditions(t):
     for name, value in (("if-match", '"0"'), ("x-amz-if-match-size", 4),
                         ("x-amz-if-match-last-modified-time", "Thu, 01 Jan 2015 00:00:00 GMT")):
         s3.delete("/box/big", "412 PreconditionFailed", headers={name: value})
-        s3.delete("/box/missing", headers={name: value})
+        s3.delete("/box/missing", "412 PreconditionFailed" if name == "if-match" else 204,
+                  headers={name: value})
     s3.put("/box/missing", headers={"if-match": "*"}, wanted="404 NoSuchKey")
     s3.delete("/box/big", headers={"x-amz-if-match-size": 5})
     s3.ask("POST", "/box", deletion_of(["/copy"]), query={"delete": ""})

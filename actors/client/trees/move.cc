@@ -1,5 +1,7 @@
 #include "actors/client/trees/move.h"
 
+#include <set>
+
 #include "actors/client/ask.h"
 #include "actors/client/paths.h"
 #include "actors/client/trees/copy.h"
@@ -25,6 +27,23 @@ Task<Result<void>> give_place(Client& client, Rename request, LockOptions lock, 
   if (over_tree) co_return DFS_AWAIT(move_over(client, request.from, request.to, lock));
   DFS_AWAIT_OK(trees::move(client, request, lock));
   co_return Result<void>();
+}
+
+// Waits for the locks of other clients, as Client::rename() does.
+Task<Result<RenameReply>> rename_heeding_locks(Client& client, RenameIfUnchanged request,
+                                               LockOptions lock) {
+  request.under = {lock.take, lock.owner, {}};
+  const Result<RenameReply> reply = DFS_AWAIT(ask_within(client, request, Duration::zero()));
+  if (reply.code() != Code::locked || lock.wait == Duration::zero()) co_return reply;
+  LockOwner owner(client.locks(), lock.owner);
+  request.under.owner = owner.name();
+  const std::set<std::string> in_order{request.from, request.to};
+  for (const std::string& path : in_order) {
+    const LockWish wish{{path, true}, LockMode::exclusive, lock.wait, "mv", lock.waiting};
+    DFS_AWAIT_VALUE(const LockReply locked, owner.acquire(wish));
+    request.under.locks.push_back(locked.lock);
+  }
+  co_return DFS_AWAIT(ask_within(client, request, Duration::zero()));
 }
 
 // The copy grows under another name, so the target never has a part of the tree. The source gets
@@ -104,6 +123,14 @@ class MoveByCopy {
 Task<Result<RenameReply>> move(Client& client, Rename request, LockOptions lock) {
   DFS_AWAIT_VALUE(const RenameReply reply, client.rename(request, lock));
   DFS_AWAIT_OK(reshare_after(client, request));
+  co_return reply;
+}
+
+Task<Result<RenameReply>> move_if_unchanged(Client& client, RenameIfUnchanged request,
+                                            LockOptions lock) {
+  DFS_AWAIT_VALUE(const RenameReply reply, rename_heeding_locks(client, request, lock));
+  const Rename moved = request.plain();
+  DFS_AWAIT_OK(reshare_after(client, moved));
   co_return reply;
 }
 

@@ -7,6 +7,7 @@
 #include "actors/gateway/dav/dead_properties.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/http/text.h"
+#include "actors/gateway/rest/pins.h"
 #include "messages/encoding/hex.h"
 
 namespace dfs::gateway::dav {
@@ -71,6 +72,10 @@ bool moves_resource(const DavRequest& request) {
   return request.call.request->method == "MOVE";
 }
 
+bool may_overwrite(const DavRequest& request) {
+  return lower_case(request.header("overwrite")) != "f";
+}
+
 bool takes_members(const DavRequest& request) {
   const std::string depth = lower_case(request.header("depth"));
   return depth.empty() || depth == "infinity" || !request.is_collection();
@@ -92,12 +97,35 @@ Task<Result<std::optional<HttpResponse>>> check_transfer(DavRequest& request,
     co_return Refusal(
         refused_with(403, "the destination is the source, or one is inside the other"));
   }
-  if (destination.target && lower_case(request.header("overwrite")) == "f") {
+  if (destination.target && !may_overwrite(request)) {
     co_return Refusal(refused_with(412, *to + " exists, and Overwrite is F"));
   }
   if (moves) DFS_CO_CHECK(request.check_tokens(request.resource.entry(), {true, true}));
   DFS_CO_CHECK(request.check_tokens(destination.entry(), {true, !destination.target}));
   co_return Refusal();
+}
+
+// What the conditions have found at this name. A link leads where it led as long as it is there.
+ExpectedFile expected_at(const DavRequest& request, const Resource& resource) {
+  const auto found = request.judged.find(resource.real);
+  if (resource.is_link || found == request.judged.end()) return {};
+  return {found->second.ino, found->second.version};
+}
+
+// Locks do not stop S3, mounts, or a request with the same token. So the log judges these files.
+Task<Result<void>> transfer_judged_file(const DavRequest& request, const Resource& destination) {
+  const Call& call = request.call;
+  const Resource& source = request.resource;
+  const ExpectedFile target = expected_at(request, destination);
+  if (moves_resource(request)) {
+    const RenameIfUnchanged names{source.place, destination.place, destination.target.has_value(),
+                                  expected_at(request, source), target};
+    DFS_AWAIT_OK(trees::move_if_unchanged(call.client(), names, call.lock));
+  } else {
+    const CopyFile copy{source.real, destination.real, {source.seen}, target.version};
+    DFS_AWAIT_OK(call.client().copy(copy, call.lock));
+  }
+  co_return Result<void>();
 }
 
 Answered transfer(DavRequest& request) {
@@ -115,7 +143,14 @@ Answered transfer(DavRequest& request) {
       there && there->type == FileType::file && !request.is_collection() && (moves || !over_link);
   Result<void> done;
   const bool over_tree = (there || over_link) && !of_files;
-  if (moves) {
+  const Ino replaced = expected_at(request, destination).ino;
+  if (replaced != 0 && (!there || there->ino != replaced)) co_return refusal(unmet(to, ""));
+  const bool is_judged =
+      replaced != 0 || (moves && expected_at(request, request.resource).ino != 0);
+  if (is_judged && !over_tree) {
+    done = DFS_AWAIT(transfer_judged_file(request, destination));
+    if (done.code() == Code::conflict) co_return refusal(done.error());
+  } else if (moves) {
     // File managers do not copy by themselves after a refusal, as mv(1) does.
     const Rename names{call.path, to, of_files};
     done = DFS_AWAIT(trees::move_across_quotas(call.client(), names, call.lock, over_tree));
@@ -123,6 +158,8 @@ Answered transfer(DavRequest& request) {
     done = DFS_AWAIT(over_tree ? copy_over_tree(request, to, deep)
                                : copy_tree(request, to, deep, of_files));
   }
+  // Another client has taken the name since the check.
+  if (done.code() == Code::exists && !may_overwrite(request)) co_return refusal(done.error());
   if (!done) co_return of_creation(done.error());
   if (moves) DFS_AWAIT(request.locks.release_within(request.resource.entry()));
   if (over_tree) DFS_AWAIT(request.locks.release_within(destination.entry(), true));

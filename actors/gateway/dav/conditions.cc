@@ -43,6 +43,7 @@ Task<Result<bool>> list_holds(DavRequest& request, IfList list, bool& names_vers
     if (matches == condition.negated) co_return false;
     by_etag |= matches && condition.is_etag;
   }
+  if (by_etag) request.judged.try_emplace(resource.real, *resource.target);
   names_version = by_etag && etag == entity_tag(request.resource);
   co_return true;
 }
@@ -76,6 +77,7 @@ bool leaves_http_conditions(const DavRequest& request) {
 Task<Result<std::optional<HttpResponse>>> check_conditions(DavRequest& request) {
   using Refusal = std::optional<HttpResponse>;
   bool names_version = false;
+  request.judged.clear();
   DFS_AWAIT_VALUE(const bool holds, if_header_holds(request, names_version));
   if (!holds) {
     co_return Refusal(refused_with(412, "the header If does not hold; a lock may have ended"));
@@ -92,6 +94,7 @@ Task<Result<std::optional<HttpResponse>>> check_conditions(DavRequest& request) 
       co_return Refusal(HttpResponse{.status = 304, .content_size = kFolderText.size()});
     }
     if (verdict == Verdict::failed) co_return Refusal(refusal(unmet(request.path(), etag)));
+    if (is_conditional(http) && !etag.empty()) request.judged[resource.real] = *resource.target;
   }
   // The handlers of REST give If-Match to the log. So of several writers with one tag, one wins.
   if (names_version && (http.method == "PUT" || http.method == "DELETE")) {

@@ -16,8 +16,8 @@ bool depends_on_content(const DavRequest& request);
 // Finds the resource and checks the conditions once more, for a request that has a lock by now.
 Task<Result<std::optional<HttpResponse>>> check_conditions_again(DavRequest& request);
 
-// For a change that cannot give its conditions to the log. It locks `paths` in the cluster, checks
-// the conditions again, and makes the change under these locks.
+// For a change that cannot give all its conditions to the log. It locks `paths` in the cluster,
+// checks the conditions again, and makes the change under these locks.
 Answered change_under_locks(DavRequest& request, std::set<std::string> paths,
                             Answered (*change)(DavRequest&));
 

@@ -1,6 +1,7 @@
 // One WebDAV request, what its methods share, and the methods themselves.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -19,6 +20,8 @@ struct DavRequest {
   std::string body = {};  // of all methods but PUT
   Resource resource = {};
   std::set<std::string> tokens = {};  // of locks, from the header If
+  // The files on whose content the conditions depend, by their real paths.
+  std::map<std::string, InodeInfo> judged = {};
 
   const std::string& path() const { return call.path; }
   Session& session() const { return *call.session; }

@@ -1,6 +1,7 @@
 // The policy of a bucket, and its rules for lifecycle, CORS and events, in the formats of S3.
 #include "actors/gateway/rest/bucket_door.h"
 #include "messages/encoding/crc32c.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway {
 
@@ -29,20 +30,30 @@ Answered present_document(const s3::OwnerDoor& door, std::string subresource) {
   co_return found;
 }
 
+HttpResponse changed_meanwhile() {
+  HttpResponse refusal = error_response(
+      {Code::conflict, "somebody has changed this setting meanwhile; load it again"});
+  refusal.status = 412;
+  return refusal;
+}
+
 Answered replace_document(Call call, s3::OwnerOrder order) {
   const s3::OwnerDoor door = door_to_bucket(call);
-  DFS_AWAIT_VALUE(HttpResponse before, present_document(door, order.subresource));
   const std::string expected = call.request->header("if-match");
-  if (!expected.empty() && expected != "*" && !expected.contains(*before.header("ETag"))) {
-    HttpResponse refusal = error_response(
-        {Code::conflict, "somebody has changed this setting meanwhile; load it again"});
-    refusal.status = 412;
-    co_return refusal;
+  const bool has_condition = !expected.empty() && expected != "*";
+  if (has_condition) {
+    // This look comes first. So the heads refuse each change that the entity tag does not cover.
+    DFS_AWAIT_VALUE(BucketView bucket, door.describe());
+    order.expected = std::move(bucket.documents);
   }
+  DFS_AWAIT_VALUE(HttpResponse before, present_document(door, order.subresource));
+  if (has_condition && !expected.contains(*before.header("ETag"))) co_return changed_meanwhile();
   if (const std::string* kept = before.header(kMinimumSizeHeader)) {
     order.headers[kMinimumSizeHeader] = *kept;
   }
-  DFS_AWAIT_OK(door.perform(order));
+  const Result<HttpResponse> done = DFS_AWAIT(door.perform(order));
+  if (!done && done.error().has_reason(reason::kCondition)) co_return changed_meanwhile();
+  if (!done) co_return done.error();
   co_return HttpResponse{204};
 }
 

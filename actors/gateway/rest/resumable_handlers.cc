@@ -7,10 +7,12 @@
 #include <bit>
 
 #include "actors/client/memory_files.h"
+#include "actors/client/trees/move.h"
 #include "actors/client/trees/sharing.h"
 #include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/common/upload_memory.h"
+#include "actors/gateway/http/conditions.h"
 #include "actors/gateway/http/forms.h"
 #include "actors/gateway/rest/bucket_door.h"
 #include "actors/gateway/rest/handlers.h"
@@ -121,9 +123,11 @@ Task<Result<PartialFile>> find_upload(Call call) {
   co_return file;
 }
 
-// A file with the same name, size and time finds its earlier upload again, as with rsync.
+// A file with the same name, size and time finds its earlier upload again, as with rsync. Writers
+// with a condition compete, so they never share one.
 std::string upload_id(const Call& call, const UploadTerms& terms, const std::vector<Xattr>& notes) {
-  const uint64_t who = terms.timed ? call.session->uid : call.session->bus.random();
+  const bool may_exist = terms.timed && !is_conditional(*call.request);
+  const uint64_t who = may_exist ? call.session->uid : call.session->bus.random();
   std::string all = encode(terms) + std::to_string(who);
   for (const Xattr& note : notes) all += encode(note);
   return to_hex(hash_bytes(HashKind::sha256, all).substr(0, kUploadIdBytes));
@@ -207,15 +211,18 @@ Task<Result<Pin>> pin_of_upload(Call call) {
   co_return Pin{pin.version, pin.ino, true};
 }
 
-// The log decides whether a name is free. But a rename cannot name the version that it replaces.
+// The log decides whether the name is free, or still has the pinned file.
 Task<Result<void>> take_name(Call call, std::string target, Pin pin) {
-  if (pin.ino != 0) {
-    DFS_AWAIT_VALUE(const InodeInfo there, call.client().stat(target));
-    const bool same = pin.version == UINT64_MAX || pin.version == there.version;
-    if (there.ino != pin.ino || !same) co_return unmet(target, etag_of(there));
+  if (pin.ino == 0) {
+    DFS_AWAIT_OK(call.client().rename(Rename{call.path, target, pin.version != 0}, call.lock));
+    co_return Result<void>();
   }
-  DFS_AWAIT_OK(call.client().rename(Rename{call.path, target, pin.version != 0}, call.lock));
-  co_return Result<void>();
+  const RenameIfUnchanged request{call.path, target, true, {}, {pin.ino, pin.version}};
+  const Result<RenameReply> moved =
+      DFS_AWAIT(trees::move_if_unchanged(call.client(), request, call.lock));
+  if (moved.code() != Code::conflict) co_return moved ? Result<void>() : moved.error();
+  const Result<InodeInfo> there = DFS_AWAIT(call.client().stat(target));
+  co_return unmet(target, there ? etag_of(*there) : "");
 }
 
 Task<Result<void>> complete_upload(Call call, UploadTerms terms, Pin pin) {
@@ -313,6 +320,14 @@ Answered continue_upload(Call call) {
     const std::string more = DFS_AWAIT(body.read(1));
     if (!more.empty()) co_return too_long;
     co_return tus_response(204, offset);
+  }
+  if (is_conditional(*call.request)) {
+    DFS_AWAIT_VALUE(const Pin pin, pin_of_upload(call));
+    if (!pin.conditional) {
+      co_return Error{Code::invalid,
+                      "this upload has begun without a condition; begin another one, and send the "
+                      "condition with its POST"};
+    }
   }
   const auto memory = DFS_AWAIT(
       take_upload_memory(*call.uploads, call.session->bus, call.session->party_of(*call.request)));

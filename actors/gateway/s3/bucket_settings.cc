@@ -265,7 +265,9 @@ Reply delete_setting(Call& call) {
   const Setting& setting = setting_of(call);
   DFS_AWAIT_OK(call.refresh_rules());
   DFS_CO_CHECK(check_owner(call));
-  if (setting.document == nullptr || !call.rules->documents.contains(setting.document)) {
+  if (setting.document == nullptr) co_return HttpResponse{204};
+  // With a condition, the heads must tell whether another writer has removed the document.
+  if (!call.expected && !call.rules->documents.contains(setting.document)) {
     co_return HttpResponse{204};
   }
   BucketDocuments documents = {{setting.document, ""}};

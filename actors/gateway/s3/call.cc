@@ -1,6 +1,7 @@
 #include "actors/gateway/s3/call.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/http/http_time.h"
+#include "messages/doors/conditions.h"
 
 namespace dfs::gateway::s3 {
 
@@ -59,7 +60,14 @@ Task<Result<void>> Call::change_bucket(ChangeBucket change) const {
 }
 
 Task<Result<void>> Call::set_documents(BucketDocuments documents) const {
-  return change_bucket({name.bucket, BucketAction::set_documents, {}, std::move(documents)});
+  SetDocumentsIfUnchanged request{name.bucket, std::move(documents)};
+  if (!expected) co_return DFS_AWAIT(change_bucket(request.plain()));
+  for (const auto& [document, text] : *expected) {
+    if (request.documents.contains(document)) request.expected[document] = text;
+  }
+  const Result<BucketChanged> changed = DFS_AWAIT(ask(std::move(request)));
+  buckets.forget(name.bucket);
+  co_return changed ? Result<void>() : changed.error();
 }
 
 Result<uint32_t> Call::limit(const char* parameter, uint32_t most) const {

@@ -42,7 +42,8 @@ struct Call {
   std::shared_ptr<Session> lent = {};  // of the bucket's owner, if the rules lend their rights
   std::string judged = {};  // the object that the rules have looked at; a read must find the same
   std::shared_ptr<TransferMemory::Share> xml_memory = {};
-  bool by_owner_door = false;  // `rules` come from what the heads tell the asker
+  bool by_owner_door = false;                    // `rules` come from what the heads tell the asker
+  std::optional<BucketDocuments> expected = {};  // set_documents() replaces only these
 
   // Finds the signer, if the gateway compares signatures.
   Task<Result<void>> identify(std::optional<Signed> signature);

@@ -21,16 +21,18 @@ struct Expected {
   std::string time;
 };
 
-// As with Amazon, a key that is missing is no failure, whatever the conditions are.
+// A missing key is a failure only with If-Match: of several writers with one tag, one wins.
 Task<Result<KeyChanged>> delete_if(Call& call, Expected expected) {
   DeleteKey request{call.name, {etags_in(expected.etags)}, bypasses_governance(call.request)};
   DFS_AWAIT_OK(authorize(call, "DeleteObject", {.bypasses_governance = request.bypass_governance}));
   DFS_CO_VALUE(request.origin, origin_in(call));
-  const KeyChanged nothing{{call.name.key}};
+  const Error unmet = fault("PreconditionFailed", "a condition of the request does not hold");
+  const Result<KeyChanged> if_missing =
+      expected.etags.empty() ? Result<KeyChanged>(KeyChanged{{call.name.key}}) : unmet;
   if (!expected.size.empty() || !expected.time.empty()) {
     const Result<KeyView> view = DFS_AWAIT(open_key(call, call.name));
     if (view.code() == Code::not_found && !view.error().has_reason(reason::kBucket))
-      co_return nothing;
+      co_return if_missing;
     if (!view) co_return view.error();
     std::optional<int64_t> seconds = seconds_of_date(expected.time, call.bus().wall_ms());
     if (const auto ms = ms_of_iso_time(expected.time)) seconds = seconds_of(*ms);
@@ -39,11 +41,11 @@ Task<Result<KeyChanged>> delete_if(Call& call, Expected expected) {
                        (expected.time.empty() || seconds == seconds_of(view->entry.modified_ms)) &&
                        (tags.empty() || std::ranges::contains(tags, "*") ||
                         std::ranges::contains(tags, view->entry.etag));
-    if (!holds) co_return fault("PreconditionFailed", "a condition of the request does not hold");
+    if (!holds) co_return unmet;
     request.conditions.match = {view->entry.etag};
   }
   Result<KeyChanged> changed = DFS_AWAIT(call.ask(request));
-  if (!changed && changed.error().cause.contains("missing")) co_return nothing;
+  if (!changed && changed.error().cause.contains("missing")) co_return if_missing;
   co_return changed;
 }
 

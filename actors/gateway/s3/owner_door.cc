@@ -83,9 +83,11 @@ Reply OwnerDoor::perform(OwnerOrder order, Flow flow) const {
 
 Reply OwnerDoor::carry_out(OwnerOrder order, SharedRules rules, Flow flow) const {
   const std::string key = order.key;
+  std::optional<BucketDocuments> expected = std::exchange(order.expected, std::nullopt);
   HttpRequest request = request_of_owner(*origin_, std::move(order));
   Call call = front_.call_for(request);
   call.by_owner_door = true;
+  call.expected = std::move(expected);
   call.signer = {asker_, {}, false, asker_->below, asker_->read_only};
   call.rules = std::move(rules);
   call.bucket = bucket_;

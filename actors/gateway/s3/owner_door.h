@@ -18,6 +18,7 @@ struct OwnerOrder {
   std::string version = {};
   std::map<std::string, std::string, std::less<>> headers = {};
   std::map<std::string, std::string, std::less<>> query = {};  // further parameters
+  std::optional<BucketDocuments> expected = {};                // as in Call
 };
 
 // Its errors have the codes of the cluster. The cause `s3` keeps the name that S3 gives one.

@@ -50,6 +50,8 @@ const std::set<Type> kServed = {
     Type::ReadSmallFiles, Type::ListLeases,     Type::TakeLease,      Type::ReturnLeases,
     Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity,
     Type::JoinChanges};
+const std::set<Type> kServedOnCondition = {RenameIfUnchanged::kType,
+                                           SetDocumentsIfUnchanged::kType};
 const std::set<Type> kServedForServers = {
     GetMachineLog::kType,  Type::DescribeCluster, Type::GetServerDuty,     Type::TakeHeadKeys,
     Type::ExamineMachine,  Type::ExamineCluster,  Type::ExportKeys,        Type::ConfirmKeys,
@@ -108,7 +110,7 @@ R request_of() {
   if constexpr (std::is_same_v<R, GetServerDuty>) request.broker = "tcp://x:7000";
   if constexpr (std::is_same_v<R, CommitRescue>) request.file.path = "/x";
   if constexpr (std::is_same_v<R, SetXattr>) request.name = "user.x";
-  if constexpr (std::is_same_v<R, Rename>) {
+  if constexpr (std::is_same_v<R, Rename> || std::is_same_v<R, RenameIfUnchanged>) {
     request.from = "/x";
     request.to = "/y";
   }
@@ -193,14 +195,15 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 182);
+    CHECK(understood.size() == 184);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
                              kServedForPacks.contains(type) || kServedForMoves.contains(type) ||
                              kServedForMaintenance.contains(type) ||
                              kServedForSnapshots.contains(type) || kServedForVault.contains(type) ||
-                             kServedForSettings.contains(type) || kServedForRescues.contains(type);
+                             kServedForSettings.contains(type) ||
+                             kServedForRescues.contains(type) || kServedOnCondition.contains(type);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }
     CHECK(monitor.code(LogIn()) == Code::unsupported);
