@@ -138,6 +138,12 @@ Task<Result<void>> move_across_quotas(Client& client, Rename request, LockOption
                                       bool over_tree) {
   Result<void> moved = DFS_AWAIT(give_place(client, request, lock, over_tree));
   if (moved.code() != Code::invalid || !moved.error().has_reason(reason::kQuota)) co_return moved;
+  if (moved.error().cause.contains("moves_rules")) {
+    co_return Error{Code::conflict,
+                    request.from +
+                        " has a quota or a bucket with settings in it, and a move into or out of "
+                        "a quota would lose these; remove them first, or copy the directory"};
+  }
   DFS_AWAIT_VALUE(request.from, real_place_at(client, request.from, Moment()));
   MoveByCopy flow(client, std::move(request), std::move(lock), over_tree);
   co_return DFS_AWAIT(flow.run());

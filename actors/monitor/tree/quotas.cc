@@ -144,10 +144,16 @@ class Bill {
     const auto to = above(after.parent);
     if (!to) return to.error();
     if (**from == **to) return {};
-    return Error{Code::invalid,
-                 "a directory that is not empty does not move into or out of a directory with a "
-                 "quota; copy it (dfsctl cp -r moves no bytes) and remove the old one",
-                 {{"reason", reason::kQuota}}};
+    Error error{Code::invalid,
+                "a directory that is not empty does not move into or out of a directory with a "
+                "quota; copy it (dfsctl cp -r moves no bytes) and remove the old one",
+                {{"reason", reason::kQuota}}};
+    if (rows_.level() < kSafeDefaultsLevel) return error;
+    // The rename takes quotas or the settings of buckets along. A copy would lack them.
+    const auto note = [&](const auto&...) { error.cause["moves_rules"] = "yes"; };
+    rows_.visit_changes(keys::kQuota, note);
+    rows_.visit_changes(keys::kBucket, note);
+    return error;
   }
 
   Result<void> drop_quota(Ino directory) {
