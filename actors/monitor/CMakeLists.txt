@@ -344,6 +344,7 @@ dfs_library(dfs_monitor
   retrieval/vault_object.cc
   buckets/conditional_documents.cc
   tree/conditional_rename.cc
+  tree/whole_rows.cc
   operation_table.cc)  # it needs much memory, so it joins the last and shortest unit
 pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 target_link_libraries(dfs_monitor

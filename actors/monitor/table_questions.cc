@@ -10,9 +10,8 @@
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/past_reads.h"
 #include "actors/monitor/mounts/whole_moments.h"
-#include "actors/monitor/rows/past_rows.h"
-#include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/tree/whole_rows.h"
 #include "actors/replica/event_rows.h"
 
 namespace dfs {
@@ -35,18 +34,34 @@ std::string bytes_in(const SliceList& file) {
   return content;
 }
 
+// A stale answer about a time would lack the changes of that time that this head has not heard of.
+template <class R>
+Result<void> check_heard(const Replica& replica, const R& request) {
+  const Moment& at = request.at;
+  if (!request.stale || at.time_ms == 0 || at.index != 0 || !at.snapshot.empty()) return {};
+  if (at.time_ms < replica.logged_ms()) return {};
+  const std::optional<Duration> behind = replica.staleness();
+  if (behind && at.time_ms < replica.time_ms() - *behind / std::chrono::milliseconds(1)) return {};
+  return Error{Code::conflict,
+               "this head has not seen the end of that time; leave out --stale, or take the last "
+               "moment that it knows, entry:" +
+                   std::to_string(replica.applied())};
+}
+
 }  // namespace
 
 Result<StatReply> TableQuestions::stat(Rows& rows, const Stat& request, const Requester& who) {
+  DFS_CHECK(check_heard(replica_, request));
   WalkedRows now(rows.table(), ways_);
-  return answer_at(now, request.at, request.path, replica_.applied(),
-                   [&](Rows& then) { return dfs::stat(then, request, who); });
+  return answer_whole(now, request.at, request.path, replica_.applied(), who,
+                      [&](Rows& then) { return dfs::stat(then, request, who); });
 }
 
 Result<ListReply> TableQuestions::list(Rows& rows, const List& request, const Requester& who) {
+  DFS_CHECK(check_heard(replica_, request));
   WalkedRows now(rows.table(), ways_);
-  return answer_at(now, request.at, request.path, replica_.applied(),
-                   [&](Rows& then) { return dfs::list(then, request, who); });
+  return answer_whole(now, request.at, request.path, replica_.applied(), who,
+                      [&](Rows& then) { return dfs::list(then, request, who); });
 }
 
 Result<ResolvePathReply> TableQuestions::resolve_path(Rows& rows, const ResolvePath& request,
@@ -70,9 +85,11 @@ Result<HistoryList> TableQuestions::history(Rows& rows, const GetHistory& reques
 
 Result<OpenFileReply> TableQuestions::open_file(Rows& rows, const OpenFile& request,
                                                 const Requester& who) {
+  DFS_CHECK(check_heard(replica_, request));
   WalkedRows now(rows.table(), ways_);
   const auto open = [&](Rows& then) { return dfs::open_file(then, cluster_, request, who); };
-  Result<OpenFileReply> reply = answer_at(now, request.at, request.path, replica_.applied(), open);
+  Result<OpenFileReply> reply =
+      answer_whole(now, request.at, request.path, replica_.applied(), who, open);
   if (!reply) return reply;
   if (!request.frames && reply->seal.has_frames()) return needs_frame_reader(request.path);
   DFS_CHECK(reply->info.sliced ? open_sliced(rows, request, who, *reply)
@@ -157,7 +174,7 @@ Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, con
     return dfs::open_key(then, cluster_, request, who, pool_keys_.unwrapper(rows));
   };
   Result<KeyView> view =
-      answer_at(now, {request.at}, request.name.path(), replica_.applied(), open);
+      answer_whole(now, {request.at}, request.name.path(), replica_.applied(), who, open);
   if (view && !request.frames && view->content.has_frames())
     return needs_frame_reader(request.name.path());
   if (view) grant_reading(view->content, who);
@@ -214,19 +231,22 @@ Result<ClusterMap> TableQuestions::get_map(Rows&, const GetMap&, const Requester
 
 Result<SliceList> TableQuestions::slices_for(Rows& rows, const ReadSlices& request,
                                              const Requester& who) {
+  DFS_CHECK(check_heard(replica_, request));
   const Unwrap open = pool_keys_.unwrapper(rows);
   if (request.file.in != kRootIno && !request.at.is_now()) {
     // A permit does not tell since when its holder may read. So the rights of then decide.
     Requester reader = who;
     reader.open_ino = 0;
-    PastRows then(rows.table(), request.at, replica_.applied());
+    WholeRows then(rows.table(), request.at, replica_.applied());
     DFS_VALUE(SliceList slices, dfs::read_slices(then, cluster_, request, reader, open));
     DFS_CHECK(then.check_known(slices.path));
+    // A program with an open file wants the content that a put has replaced, and no moment.
+    if (who.open_ino == 0) DFS_CHECK(then.check_whole(who));
     return slices;
   }
-  return answer_at(rows, request.at, request.file.path, replica_.applied(), [&](Rows& then) {
-    return dfs::read_slices(then, cluster_, request, who, open);
-  });
+  return answer_whole(
+      rows, request.at, request.file.path, replica_.applied(), who,
+      [&](Rows& then) { return dfs::read_slices(then, cluster_, request, who, open); });
 }
 
 // A small file whose bytes are all on the heads comes with the answer, so every client can read it.

@@ -194,11 +194,11 @@ def a_moment_stays_as_it_is_while_a_program_writes_on(t):
         check_equal(cluster.ctl("cat", "--at", second, "/shop/orders").out, "2", "a later read")
 
         # The end of 10 minutes may have made one of them whole.
-        amended = next(at for number, at in moments.items()
-                       if cluster.ctl("cat", "--at", at, "/shop/orders").out != str(number))
+        amended = next(at for at in moments.values()
+                       if cluster.begin("cat", "--at", at, "/shop/orders").wait() == CONFLICT)
         said = cluster.ctl("mount", "--mkdir", "--at", amended, "/shop", t.path("refused"),
                            wanted=CONFLICT).err
         Mount(cluster, f"at={amended}", path="/quiet")
         sell(7)
-        offered = Mount(cluster, "at=" + re.search(r"entry:\d+", said).group(), path="/shop")
+        offered = Mount(cluster, "at=" + re.findall(r"entry:\d+", said)[-1], path="/shop")
         check_equal(offered.run("cat orders payments").out, "66", "the moment in the refusal")

@@ -55,7 +55,7 @@ FILES = """
     mount_kernels mount_containers mount_shutdown mount_emulated mount_stuck_files
     server_addresses server_doors server_keys stolen_head server_systemd server_life
     servers server_troubles python_package python_fsspec rolling_upgrade
-    fair_shares whole_requests one_winner https https_acme
+    fair_shares whole_requests whole_moments one_winner https https_acme
     codes code_doors cold_data pool_safety vault_followers jobs restore_moves
     tarball tarball_systemd arm64 release_files
     """.split()

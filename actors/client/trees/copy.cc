@@ -10,6 +10,7 @@
 #include "actors/client/trees/file_copier.h"
 #include "actors/client/trees/hard_links.h"
 #include "actors/client/trees/in_place.h"
+#include "actors/client/trees/steady_moment.h"
 
 namespace dfs::trees {
 
@@ -327,12 +328,13 @@ Task<Result<void>> Copier::copy_tree(InodeInfo root) {
 // Returns the failure that stops the whole copy. The job has all other failures.
 Task<Result<void>> copy_entry(Job& job, Copy& order) {
   DFS_AWAIT_VALUE(InodeInfo info, job.stat(order.from, order.at));
+  const bool tree = info.type == FileType::directory;
+  if (tree && !order.shallow) DFS_AWAIT_OK(check_whole_moment(job.client, order.at, order.from));
   job.tracker.begun = true;
   Copier copier(job, order);
   if (info.type == FileType::link && !order.follows_link) {
     co_return DFS_AWAIT(copier.copy_link(std::move(info)));
   }
-  const bool tree = info.type == FileType::directory;
   if (tree || order.in_place || order.existing == Existing::refuse) {
     DFS_AWAIT_VALUE(order.to, real_place_at(job.client, order.to, Moment()));
   }

@@ -1,9 +1,11 @@
 #include "actors/client/trees/restore.h"
 
+#include "actors/client/ask.h"
 #include "actors/client/paths.h"
 #include "actors/client/trees/copy.h"
 #include "actors/client/trees/in_place.h"
 #include "actors/client/trees/job.h"
+#include "messages/doors/slices.h"
 
 namespace dfs::trees {
 
@@ -22,6 +24,28 @@ Task<Result<std::string>> prepare_place(Client& client, const Restore& order) {
     DFS_AWAIT_OK(client.make_dir(MakeDir{above, true, 0775, {.umask = 022}}));
   }
   co_return place;
+}
+
+// The last page of a history, as of the entry that finishes its open version. A reader who may
+// change nothing gets the page as it is.
+Task<Result<HistoryList>> with_finished_version(Client& client, GetHistory request,
+                                                HistoryList page) {
+  const PastVersion& last = page.versions.back();
+  if (last.until != 0 || !last.info.unfinished) co_return page;
+  const FinishVersion finish{{last.info.ino}};
+  const auto finished = DFS_AWAIT(ask_within(client, finish, Duration::zero()));
+  if (!finished) co_return page;
+  const LogIndex end = finished->receipt.index;
+  DFS_AWAIT_VALUE(page, client.history(request));
+  if (std::erase_if(page.versions, [end](const PastVersion& one) { return one.since > end; }) !=
+      0) {
+    page.more = false;
+  }
+  if (!page.more && !page.versions.empty() && page.versions.back().until > end) {
+    page.versions.back().until = 0;
+    page.versions.back().until_ms = 0;
+  }
+  co_return page;
 }
 
 // The moments before something at `path` ended, the latest first; when it is there at `at`, that
@@ -79,6 +103,9 @@ Task<Result<HistoryList>> for_each_version(Client& client, std::string path, Mom
   GetHistory request{std::move(path), 0, kListEntriesMax, std::move(at)};
   while (true) {
     DFS_AWAIT_VALUE(HistoryList page, client.history(request));
+    if (!page.more && !page.versions.empty()) {
+      DFS_AWAIT_VALUE(page, with_finished_version(client, request, page));
+    }
     for (const PastVersion& version : page.versions) visit(version);
     if (!page.more || page.versions.empty()) co_return page;
     request.after = page.versions.back().since;

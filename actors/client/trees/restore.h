@@ -23,7 +23,8 @@ struct Restore {
 // through no symbolic link.
 Task<Result<void>> restore(Client& client, Restore order, Tracker& tracker);
 
-// Calls `visit` with each version that the path had, the oldest first. Returns the last page.
+// Calls `visit` with each version that the path had, the oldest first. Returns the last page. It
+// finishes a version that a mount is still writing, so the moment of each version stays readable.
 Task<Result<HistoryList>> for_each_version(Client& client, std::string path, Moment at,
                                            std::function<void(const PastVersion&)> visit);
 

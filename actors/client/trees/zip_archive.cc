@@ -30,6 +30,7 @@ Task<Result<void>> ZipArchive::begin() {
   for (const std::string& root : roots_) {
     DFS_AWAIT_VALUE(const StatReply found, client_.stat(Stat{root, false, at_}));
     if (at_.is_now()) at_.index = found.freshness.applied;
+    if (!is_of_present_) DFS_AWAIT_OK(check_whole_moment(client_, at_, root));
     tops_.push_back({root, found.info});
   }
   begun_ms_ = client_.bus().wall_ms();

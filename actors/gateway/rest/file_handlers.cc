@@ -2,6 +2,7 @@
 #include "actors/client/trees/copy.h"
 #include "actors/client/trees/move.h"
 #include "actors/client/trees/remove.h"
+#include "actors/client/trees/steady_moment.h"
 #include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/rest/handlers.h"
@@ -20,6 +21,13 @@ Task<Result<MoveOrder>> move_order(Call call) {
     if (const char* why = bad_path(*field)) co_return Error{Code::invalid, why};
   }
   co_return order;
+}
+
+// That of ?at=. No writer changes it between this request and the next.
+Task<Result<Moment>> steady_moment_of(Call call) {
+  DFS_CO_VALUE(const Moment at, moment_of(*call.request));
+  if (at.is_now()) co_return at;
+  co_return DFS_AWAIT(steady_moment_if_possible(call.client(), at));
 }
 
 // The answer to a change: what is at `path` now.
@@ -48,7 +56,7 @@ Answered copy_directory(Call call, MoveOrder order, Moment at, Error refused) {
 }  // namespace
 
 Answered stat_entry(Call call) {
-  DFS_CO_VALUE(const Moment at, moment_of(*call.request));
+  DFS_AWAIT_VALUE(const Moment at, steady_moment_of(call));
   DFS_AWAIT_VALUE(const StatReply reply, call.client().stat(Stat{call.path, false, at}));
   const EntryView entry =
       DFS_AWAIT(named_view_of(call.path, reply.info, call.session->owner_names()));
@@ -56,7 +64,7 @@ Answered stat_entry(Call call) {
 }
 
 Answered list_directory(Call call) {
-  DFS_CO_VALUE(const Moment at, moment_of(*call.request));
+  DFS_AWAIT_VALUE(const Moment at, steady_moment_of(call));
   DFS_CO_VALUE(const uint64_t limit,
                number_of(*call.request, "limit", kListEntriesMax, kListEntriesMax));
   DFS_CO_VALUE(const std::string after, path_of_text(call.request->parameter("after")));
@@ -89,7 +97,7 @@ Answered move_entry(Call call) {
 }
 
 Answered copy_entry(Call call) {
-  DFS_CO_VALUE(const Moment at, moment_of(*call.request));
+  DFS_AWAIT_VALUE(const Moment at, steady_moment_of(call));
   DFS_AWAIT_VALUE(const MoveOrder order, move_order(call));
   const uint64_t version = order.replace ? UINT64_MAX : 0;
   const Result<CopyFileReply> reply =

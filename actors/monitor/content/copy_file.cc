@@ -5,12 +5,11 @@
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/sharing_rule.h"
 #include "actors/monitor/content/table_objects.h"
-#include "actors/monitor/rows/past_rows.h"
 #include "actors/monitor/rows/read_ahead.h"
 #include "actors/monitor/tree/given.h"
-#include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/under_locks.h"
+#include "actors/monitor/tree/whole_rows.h"
 
 namespace dfs {
 
@@ -53,13 +52,17 @@ class Originals {
   Result<Original> find(const CopyFile& request) {
     const auto rows = rows_with(request.from);
     if (!rows) return rows.error();
-    return find_source(**rows, request, rows_.requester());
+    DFS_VALUE(Original original, find_source(**rows, request, rows_.requester()));
+    if (then_ && rows_.level() >= kSafeDefaultsLevel) {
+      DFS_CHECK(then_->check_whole(rows_.requester()));
+    }
+    return original;
   }
 
  private:
   VersionedRows& rows_;
   const Moment& at_;
-  std::optional<PastRows> then_;
+  std::optional<WholeRows> then_;
 };
 
 // The pool of the directory of a copy: asked once for each directory when copies come in its order.

@@ -1,8 +1,10 @@
 #include <algorithm>
 #include <functional>
+#include <utility>
 
 #include "actors/monitor/history/operations.h"
 #include "actors/monitor/tree/tree.h"
+#include "actors/monitor/tree/whole_rows.h"
 #include "messages/links.h"
 
 namespace dfs {
@@ -102,11 +104,27 @@ class Historian {
       version.until = tenure.until;
       version.until_ms = tenure.until_ms;
     }
+    if (has_amended_content(inode.row) && inode.row.amended > version.since) {
+      if (!begin_with_last_commit(version, inode.row)) return true;
+    }
     if (version.since <= request_.after) return true;
     targets_ += version.info.target.size();
     list_.more = list_.versions.size() == request_.limit || targets_ > kTargetsBytesMax;
     if (!list_.more) list_.versions.push_back(std::move(version));
     return !list_.more;
+  }
+
+  // Only from its last commit on can a reader have an amended version. The list shows no gap
+  // before that, because a gap means a removal. False: the version had lost the name by then.
+  bool begin_with_last_commit(PastVersion& version, const InodeRow& file) {
+    const bool was_whole = version.until == 0 || file.amended < version.until;
+    const LogIndex begun = std::exchange(version.since, was_whole ? file.amended : version.until);
+    version.since_ms = was_whole ? file.written_ms : version.until_ms;
+    if (!list_.versions.empty() && list_.versions.back().until == begun) {
+      list_.versions.back().until = version.since;
+      list_.versions.back().until_ms = version.since_ms;
+    }
+    return was_whole;
   }
 
   Rows& rows_;

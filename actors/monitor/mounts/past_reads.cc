@@ -7,8 +7,8 @@
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/snapshot_gates.h"
-#include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/tree/whole_rows.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -37,11 +37,11 @@ std::string rough_path(const PastPlace& place) {
 
 template <class Answer>
 auto PastReads::answer_about(const PastPlace& place, const Answer& answer) {
-  return answer_at(rows_, place.at, place.top, last_,
-                   [&](Rows& then) -> decltype(answer(then, Found())) {
-                     DFS_VALUE(Found found, find_below_top(then, place));
-                     return answer(then, std::move(found));
-                   });
+  return answer_whole(rows_, place.at, place.top, last_, who_,
+                      [&](Rows& then) -> decltype(answer(then, Found())) {
+                        DFS_VALUE(Found found, find_below_top(then, place));
+                        return answer(then, std::move(found));
+                      });
 }
 
 Result<Found> PastReads::find_below_top(Rows& then, const PastPlace& place) {

@@ -18,8 +18,8 @@ uint64_t number_of_event(const Event& event, const char* field) {
   return found == event.fields.end() ? 0 : std::strtoull(found->second.c_str(), nullptr, 10);
 }
 
-// A row does not say when it was amended. But each commit has an event with its version number. So
-// a moment is not whole if it shows a version that a later event names.
+// The events of the next period name each file that a commit may have amended after the moment. So
+// the check needs no walk through the tree. WholeRows judges these files.
 class MomentCheck {
  public:
   MomentCheck(Rows& rows, const CheckMoment& request, PresentOfLog log, const Requester& who)
@@ -37,7 +37,7 @@ class MomentCheck {
     const Result<Event> following = first_later_event();
     if (following.code() == Code::expired) {
       if (request_.top.empty()) return MomentChecked{may_change(log_.last, log_.now_ms)};
-      return not_whole("the cluster no longer knows which files were open at that moment");
+      return may_not_be_whole("the cluster no longer knows which files were open at that moment");
     }
     if (!following) return following.error();
     entry_ = at.index != 0 ? at.index : following->index - 1;
@@ -92,30 +92,29 @@ class MomentCheck {
         DFS_VALUE(inode, then.get<InodeRow>(keys::inode(file->first)));
       }
       if (inode && inode->version == number_of_event(event, "version")) {
-        DFS_CHECK(check_out_of_sight(file->first, *inode));
+        DFS_CHECK(check_file(file->first, *inode));
       }
     }
     return page.more ? page.next : LogIndex{0};
   }
 
   // An old row does not say where the further names of its file were.
-  Result<void> check_out_of_sight(Ino ino, const InodeRow& file) {
+  Result<void> check_file(Ino ino, const InodeRow& file) {
     Requester any = who_;  // of those whom its mount serves
     any.admin = others_of(who_) != ForOthers::none;
     const Result<StatReply> seen =
         PastReads(rows_, log_.last, any).look_up({{request_.at, request_.top, ino}});
-    if (!seen && seen.code() != Code::not_found && seen.code() != Code::denied) return seen.error();
-    if (!seen && !has_several_names(file)) return {};
-    return not_whole("a program was writing " +
-                     (seen && owns(who_, file) ? shown(file.name) : "a file") +
-                     " at that moment, and history has only its later content");
+    if (seen) return {};
+    if (seen.code() != Code::not_found && seen.code() != Code::denied) return seen.error();
+    if (!has_several_names(file)) return {};
+    return may_not_be_whole("a program was writing a file with several names at that moment");
   }
 
-  Error not_whole(std::string why) const {
+  Error may_not_be_whole(std::string why) const {
     why += "; take a snapshot, or a minute that ends in 9, such as --at 10:09";
     if (tree_.kept_at > entry_)
       why += ", or the later moment entry:" + std::to_string(tree_.kept_at);
-    return Error{Code::conflict, std::move(why)};
+    return Error{Code::conflict, std::move(why), {{"unproven", "yes"}}};
   }
 
   Rows& rows_;

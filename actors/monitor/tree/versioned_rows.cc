@@ -127,7 +127,10 @@ Result<void> VersionedRows::set_parents(const Placed& placed) {
     const Ino parent = read_u64(key, 1);
     const bool named = (tree && tree->names) || !inode->name.empty();
     if (named) inode->name = key.substr(1 + sizeof(Ino));
-    if (inode->parent != parent) {
+    // A rename in place would overwrite `amended`, which tells since when the content is whole.
+    const bool was_amended = level_ >= kSafeDefaultsLevel && inode->since != index() &&
+                             inode->type == FileType::file && inode->written_ms >= inode->since_ms;
+    if (inode->parent != parent || was_amended) {
       inode->parent = parent;
       put(keys::inode(ino), std::move(*inode));
     } else if (named) {

@@ -125,11 +125,13 @@ int diff(Context& context, DiffOptions options) {
   auto path = normal_path(options.path);
   if (!path) return context.fail(options.path, path.error());
   options.path = *path;
-  for (const Moment& at : {options.from, options.to}) {
+  for (Moment* const moment : {&options.from, &options.to}) {
+    const Moment& at = *moment;
     if (at.is_now() || context.stale) continue;
     const auto steady = context.session().run<Moment>(
         [&](Client& client) { return steady_moment_if_possible(client, at); });
     if (!steady) return context.fail(options.path, steady.error());
+    *moment = *steady;
   }
   return Differ(context, options).run();
 }

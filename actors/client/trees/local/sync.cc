@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "actors/client/trees/local/route.h"
+#include "actors/client/trees/steady_moment.h"
 
 namespace dfs::trees {
 
@@ -246,6 +247,11 @@ Task<Result<void>> sync(Client& client, Places roots, SyncOrder order, Tracker& 
       DFS_AWAIT(client.resolve(ResolvePath{roots.remote, job.stale, order.transfer.at}));
   if (!real) co_return job.fail(roots.remote, real.error());
   roots.remote = std::move(*real);
+  if (!job.stale) {
+    const Result<void> whole =
+        DFS_AWAIT(check_whole_moment(client, order.transfer.at, roots.remote));
+    if (!whole) co_return job.fail(roots.remote, whole.error());
+  }
   Route route(job, roots, order, order.up, true);
   Sync flow(route, order);
   co_return DFS_AWAIT(flow.run());

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/client/trees/local/route.h"
+#include "actors/client/trees/steady_moment.h"
 
 namespace dfs::trees {
 
@@ -211,6 +212,11 @@ Task<Result<void>> transfer(Client& client, Places places, TransferOrder order, 
         DFS_AWAIT(client.resolve(ResolvePath{places.remote, job.stale, order.transfer.at}));
     if (!real) co_return job.fail(places.remote, real.error());
     places.remote = std::move(*real);
+    if (!job.stale) {
+      const Result<void> whole =
+          DFS_AWAIT(check_whole_moment(client, order.transfer.at, places.remote));
+      if (!whole) co_return job.fail(places.remote, whole.error());
+    }
   }
   Route route(job, places, order, up);
   PutOrGet flow(route);
