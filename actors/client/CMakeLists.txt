@@ -111,6 +111,7 @@ dfs_library(dfs_client
   trees/copy.cc
   trees/expand_pattern.cc
   trees/file_copier.cc
+  trees/former_attributes.cc
   trees/glob.cc
   trees/hard_links.cc
   trees/in_place.cc
@@ -120,6 +121,7 @@ dfs_library(dfs_client
   trees/remove.cc
   trees/replace.cc
   trees/restore.cc
+  trees/same_content.cc
   trees/sharing.cc
   trees/target.cc
   trees/steady_moment.cc

@@ -4,6 +4,7 @@ import time
 
 from marks import keeps_history, separate_daemons, shows
 from repair import SETTINGS_OF_A_SHORT_PAST, fsck
+from s3_client import CRCS, crc
 from support import MIB, check, check_equal, md5_of, read_bytes, test, wait_until
 from terminal import Terminal
 
@@ -158,6 +159,26 @@ def diff_tells_what_changed_in_between(t):
                for line in cluster.ctl("--json", "diff", "--from", before, "/d", wanted=1).json}
     check_equal(changes, {"/d/kept/new": "added", "/d/gone": "removed", "/d/text": "changed"},
                 "in JSON")
+
+
+@test
+def restore_and_diff_tell_two_contents_with_one_checksum_apart(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    old, new = (data + crc(data, *CRCS["crc32c"])[::-1] for data in (b"pay 100", b"pay 999"))
+    cluster.ctl("mkdir", "/d")
+    for path in ("/d/changed", "/d/same"):
+        cluster.put_bytes(old, path)
+    before = str(applied(cluster))
+    for path in ("/d/changed", "/d"):
+        cluster.put_bytes(new, "/d/changed")
+        cluster.put_bytes(old, "/d/same")
+        sums = {entry["crc32c"] for entry in cluster.ctl("--json", "ls", "/d").json}
+        check_equal(len(sums), 1, "the number of checksums")
+        changes = cluster.ctl("--json", "diff", "--from", before, "/d", wanted=1).json
+        check_equal([line["path"] for line in changes], ["/d/changed"], "what differs")
+        cluster.ctl("restore", "--at", before, path)
+        check_equal(cluster.get_bytes("/d/changed"), old, f"after a restore of {path}")
+    check_equal(cluster.ctl("--json", "stat", "/d/same").report["version"], 3, "the other version")
 
 
 @test

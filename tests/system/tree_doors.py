@@ -195,10 +195,18 @@ def each_door_removes_and_restores_a_tree_in_the_same_way(t):
         scene.ctl("acl", "remove", "u:ben,d:u:ben", top + "/sub")
         scene.ctl("xattr", "set", top + "/sub", "user.colour", "red")
         scene.ctl("rm", "-r", top + "/sub/deep")
+        scene.ctl("chmod", "600", top + "/large")
+        scene.ctl("touch", "-m", top + "/closed/file")
+        scene.ctl("xattr", "set", top + "/plain", "user.colour", "red")
         version = scene.version(top + "/large")
         door.restore(top, moment)
         check_equal(scene.state(top), wanted, f"mended by {door.name}")
         check_equal(scene.version(top + "/large"), version, "the version of an unchanged file")
+    scene.ctl("acl", "add", "u:ben:r", top + "/large")
+    for changes in (1, 0):
+        steps = scene.ctl("--json", "restore", "--at", str(moment), top + "/large").json
+        check_equal(len(steps), changes, "the steps of a restore of one file")
+    check_equal(scene.state(top), wanted, "after the restore of one file")
 
 
 @test

@@ -3,6 +3,7 @@
 #include "actors/client/paths.h"
 #include "actors/client/trees/job.h"
 #include "actors/client/trees/pair_walk.h"
+#include "actors/client/trees/same_content.h"
 
 namespace dfs::trees {
 
@@ -17,11 +18,17 @@ bool differ(const InodeInfo& a, const InodeInfo& b) {
   return !known || a.size != b.size || a.crc32c != b.crc32c || a.device != b.device;
 }
 
-void compare_pair(EntryPair pair, PairWalk& walk, const std::function<void(Difference)>& found) {
+Task<void> compare_pair(Client& client, EntryPair pair, const std::array<Moment, 2>& moments,
+                        PairWalk& walk, const std::function<void(Difference)>& found) {
   const auto& [before, after] = pair.sides;
   if (before && after) {
-    if (before->directory() && after->directory()) return walk.enter(std::move(pair));
-    if (!differ(before->info, after->info)) return;
+    if (before->directory() && after->directory()) co_return walk.enter(std::move(pair));
+    if (!differ(before->info, after->info)) {
+      const FileAtMoment former{before->path, moments[0], before->info};
+      const FileAtMoment later{after->path, moments[1], after->info};
+      const bool misleads = DFS_AWAIT(checksums_mislead(client, former, later));
+      if (!misleads) co_return;
+    }
   }
   Difference difference{(before ? before : after)->path, {}, {}};
   if (before) difference.before = before->info;
@@ -45,12 +52,13 @@ Task<Result<void>> compare(Client& client, std::string path, Moment before, Mome
   }
   PairWalk walk(TreeWalk(client.scope(), job.lister(before), {}),
                 TreeWalk(client.scope(), job.lister(after), {}));
-  compare_pair(std::move(roots), walk, found);
+  const std::array<Moment, 2> moments{before, after};
+  DFS_AWAIT(compare_pair(client, std::move(roots), moments, walk, found));
   while (!walk.ended() && !job.over()) {
     const std::string directory = walk.directory();
     Result<std::optional<EntryPair>> pair = DFS_AWAIT(walk.read());
     if (!pair) (void)job.fail(directory.empty() ? path : join_path(path, directory), pair.error());
-    if (pair && *pair) compare_pair(std::move(**pair), walk, found);
+    if (pair && *pair) DFS_AWAIT(compare_pair(client, std::move(**pair), moments, walk, found));
     DFS_AWAIT(job.keep_pace());
   }
   co_return job.outcome();

@@ -8,8 +8,10 @@
 #include "actors/client/trees/cluster_target.h"
 #include "actors/client/trees/crew.h"
 #include "actors/client/trees/file_copier.h"
+#include "actors/client/trees/former_attributes.h"
 #include "actors/client/trees/hard_links.h"
 #include "actors/client/trees/in_place.h"
+#include "actors/client/trees/same_content.h"
 #include "actors/client/trees/steady_moment.h"
 
 namespace dfs::trees {
@@ -45,7 +47,7 @@ class Copier {
     std::string seen = {};  // the last name that was looked for in the one that is there
   };
   // What happens to a name that the target has already.
-  enum class Fate { stays, gets_content, gets_new_file };
+  enum class Fate { stays, gets_attributes, gets_content, gets_new_file };
   struct Batch {
     std::vector<WalkedEntry> directories = {};
     std::map<std::string, std::vector<FilePair>> files = {};  // by directory of the target
@@ -76,6 +78,7 @@ class Copier {
   Task<void> copy_batch(Batch batch);
   Task<void> describe(const WalkedEntry& source, PlacedDirectory& directory);
   Task<void> make_directories(std::vector<WalkedEntry> sources);
+  Task<void> verify_checksum(const FilePair& pair, InodeInfo* there);
   Fate fate_of(const FilePair& pair, const InodeInfo& there);
   Task<std::map<std::string, InodeInfo>> entries_up_to(Open& directory, std::string last);
   Task<void> copy_files(Batch& batch);
@@ -95,11 +98,13 @@ Task<Result<void>> Copier::copy_file(InodeInfo info) {
   const std::vector<FilePair> pairs(1, {order_.from, order_.to, info});
   Fate fate = Fate::gets_content;
   if (looks_first()) {
-    const Result<InodeInfo> there = DFS_AWAIT(job_.stat(order_.to));
+    Result<InodeInfo> there = DFS_AWAIT(job_.stat(order_.to));
     if (!there && there.code() != Code::not_found) co_return there.error();
+    DFS_AWAIT(verify_checksum(pairs[0], there ? &*there : nullptr));
     if (there) fate = fate_of(pairs[0], *there);
   }
-  if (fate == Fate::stays) co_return Result<void>();
+  if (fate == Fate::gets_attributes) DFS_AWAIT(restore_attributes(job_, order_, target_, pairs[0]));
+  if (fate == Fate::stays || fate == Fate::gets_attributes) co_return Result<void>();
   if (order_.in_place) DFS_AWAIT_OK(files_.stay_in_place());
   if (order_.existing == Existing::refuse && !order_.dry_run) {
     DFS_AWAIT_OK(files_.copy_to_new_name(pairs[0]));
@@ -174,6 +179,15 @@ Task<void> Copier::make_directories(std::vector<WalkedEntry> sources) {
   }
 }
 
+// A checksum that hides other content counts as unknown from now on. `there` may be null.
+Task<void> Copier::verify_checksum(const FilePair& pair, InodeInfo* there) {
+  if (there == nullptr || order_.existing != Existing::keep_if_same) co_return;
+  const FileAtMoment source{pair.from, order_.at, pair.info};
+  const FileAtMoment present{pair.to, {}, *there};
+  const bool misleads = DFS_AWAIT(checksums_mislead(job_.client, source, present));
+  if (misleads) there->crc32c_known = false;
+}
+
 Copier::Fate Copier::fate_of(const FilePair& pair, const InodeInfo& there) {
   const bool keeps_all = order_.existing == Existing::keep;
   if (!keeps_all && hard_links_.must_part(pair, there)) return Fate::gets_new_file;
@@ -181,7 +195,10 @@ Copier::Fate Copier::fate_of(const FilePair& pair, const InodeInfo& there) {
   const bool same = has_content(there, pair.info);
   if (same) hard_links_.note_content(pair);
   if (same && !keeps_all) ++job_.counts.same;
-  return same || keeps_all ? Fate::stays : Fate::gets_content;
+  if (keeps_all) return Fate::stays;
+  if (!same) return Fate::gets_content;
+  const bool differs = order_.whole && may_have_other_attributes(there, pair.info);
+  return differs ? Fate::gets_attributes : Fate::stays;
 }
 
 // Those behind the names of the call before.
@@ -209,6 +226,7 @@ Task<std::map<std::string, InodeInfo>> Copier::entries_up_to(Open& directory, st
 Task<void> Copier::copy_files(Batch& batch) {
   std::vector<FilePair> together;
   std::vector<FilePair> apart;
+  std::vector<FilePair> kept;
   for (auto& siblings : batch.files) {
     std::vector<FilePair>& pairs = siblings.second;
     if (target_.is_cut_off(siblings.first)) {
@@ -219,16 +237,26 @@ Task<void> Copier::copy_files(Batch& batch) {
     std::map<std::string, InodeInfo> there;
     if (looks_first() && open != open_.end() && !open->second.placed.is_new)
       there = DFS_AWAIT(entries_up_to(open->second, base_name(pairs.back().to)));
+    const auto verify = [&](size_t i) {
+      const auto found = there.find(base_name(pairs[i].to));
+      return verify_checksum(pairs[i], found == there.end() ? nullptr : &found->second);
+    };
+    if (!there.empty()) DFS_AWAIT(job_.each(pairs.size(), job_.requests_at_once(), verify));
     for (FilePair& pair : pairs) {
       const auto found = there.find(base_name(pair.to));
       const Fate fate = found == there.end() ? Fate::gets_content : fate_of(pair, found->second);
       if (fate == Fate::stays) continue;
-      (fate == Fate::gets_new_file ? apart : together).push_back(std::move(pair));
+      std::vector<FilePair>& group = fate == Fate::gets_attributes ? kept
+                                     : fate == Fate::gets_new_file ? apart
+                                                                   : together;
+      group.push_back(std::move(pair));
     }
   }
   DFS_AWAIT(files_.copy(std::move(together)));
   const auto step = [&](size_t i) { return files_.copy_apart(apart[i]); };
   DFS_AWAIT(job_.each(apart.size(), job_.requests_at_once(), step));
+  const auto mend = [&](size_t i) { return restore_attributes(job_, order_, target_, kept[i]); };
+  DFS_AWAIT(job_.each(kept.size(), job_.requests_at_once(), mend));
 }
 
 Task<void> Copier::copy_links(std::vector<PlacedLink> links) {

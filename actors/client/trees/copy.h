@@ -11,7 +11,7 @@ namespace dfs::trees {
 enum class Existing : uint8_t {
   replace,       // a file gets a new version; a directory keeps its other entries
   keep,          // the entry stays, whatever it is
-  keep_if_same,  // as `replace`, but a file that has the content already stays
+  keep_if_same,  // as `replace`, but a file with that content gets only the attributes
   refuse,        // `to` must be a free name in a directory that exists
 };
 

@@ -19,8 +19,8 @@ struct Restore {
 };
 
 // Brings back a file, a link or a whole tree, with times, owners, access lists and attributes. A
-// file that has its former content stays as it is, and so does what was made since. It writes
-// through no symbolic link.
+// file that has its former content keeps its version. What was made since stays. It writes through
+// no symbolic link.
 Task<Result<void>> restore(Client& client, Restore order, Tracker& tracker);
 
 // Calls `visit` with each version that the path had, the oldest first. Returns the last page. It
