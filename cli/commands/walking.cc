@@ -4,6 +4,7 @@
 
 #include <sstream>
 
+#include "actors/client/paths.h"
 #include "actors/client/trees/expand_pattern.h"
 #include "actors/client/trees/job.h"
 #include "broker/text_file.h"
@@ -184,18 +185,25 @@ Task<Result<ListReply>> list_and_note(Context& context, Task<Result<ListReply>> 
   co_return page;
 }
 
-// The paths of one argument.
-Result<std::vector<std::string>> paths_of(Context& context, const std::string& text) {
-  if (!trees::is_pattern(text)) return std::vector<std::string>{text};
-  auto path = normal_path(text);
-  if (!path) return path.error();
-  auto literal = context.stat(*path);
-  if (literal) return std::vector<std::string>{text};
-  const bool absent = literal.code() == Code::not_found || literal.code() == Code::not_directory ||
-                      literal.code() == Code::bad_name;
-  if (!absent) return literal.error();
+// The directory of the shell is a name, whatever signs it has.
+Result<std::string> absolute_pattern(const std::string& text) {
+  DFS_VALUE(const std::string meant, plain_path(text));
+  if (meant.starts_with('/')) return normal_path(text);
+  std::string directory;
+  for (const char sign : working_directory()) {
+    if (std::string_view("*?[\\").contains(sign)) directory += '\\';
+    directory += sign;
+  }
+  return normal_path(join_path(directory, meant));
+}
+
+Result<std::vector<std::string>> matches_of(Context& context, const std::string& text) {
+  if (!trees::is_pattern(text)) {
+    return std::vector<std::string>{is_path_text(text) ? text : trees::unescaped(text)};
+  }
+  DFS_VALUE(const std::string path, absolute_pattern(text));
   using Matches = std::set<std::string>;
-  const std::string pattern = names_directory(text) ? *path + "/" : *path;
+  const std::string pattern = names_directory(text) ? path + "/" : path;
   DFS_VALUE(const Matches matches, context.session().run<Matches>([&](Client& client) {
     const Lister lister = lister_of(client, list_of_names(context, ""), context.links);
     const auto noting = [&context, lister](std::string directory, std::string after) {
@@ -207,9 +215,19 @@ Result<std::vector<std::string>> paths_of(Context& context, const std::string& t
   return Error{Code::not_found, "nothing matches this pattern; dfsctl find looks deeper"};
 }
 
-}  // namespace
+Result<std::vector<std::string>> name_or_matches(Context& context, const std::string& text) {
+  if (!trees::is_pattern(text)) return std::vector<std::string>{text};
+  DFS_VALUE(const std::string path, normal_path(text));
+  auto literal = context.stat(path);
+  if (literal) return std::vector<std::string>{text};
+  const bool absent = literal.code() == Code::not_found || literal.code() == Code::not_directory ||
+                      literal.code() == Code::bad_name;
+  if (!absent) return literal.error();
+  return matches_of(context, text);
+}
 
-std::vector<std::string> expanded(Context& context, const std::vector<std::string>& texts) {
+std::vector<std::string> paths_of_all(Context& context, const std::vector<std::string>& texts,
+                                      decltype(matches_of) paths_of) {
   std::vector<std::string> all;
   for (const std::string& text : texts) {
     auto paths = paths_of(context, text);
@@ -220,6 +238,24 @@ std::vector<std::string> expanded(Context& context, const std::vector<std::strin
     for (std::string& path : *paths) all.push_back(std::move(path));
   }
   return all;
+}
+
+}  // namespace
+
+std::vector<std::string> expanded(Context& context, const std::vector<std::string>& texts) {
+  return paths_of_all(context, texts, name_or_matches);
+}
+
+std::vector<std::string> named(Context& context, const std::vector<std::string>& texts, bool glob) {
+  return glob ? paths_of_all(context, texts, matches_of) : texts;
+}
+
+void add_glob_flag(Command command, bool& glob) {
+  command.flag("--glob", glob, "the sources are patterns with * ? [a-z] and **, and no names");
+}
+
+std::string glob_hint(const std::string& text, bool glob) {
+  return !glob && trees::is_pattern(text) ? "; if it is a pattern, add --glob" : "";
 }
 
 Lines::Lines(Context& context, char end)

@@ -41,8 +41,16 @@ bool walk_remote(Context& context, const std::string& root, const RemoteWalk& ho
 
 // The remote paths that the arguments mean, patterns expanded in the order of names. What a
 // pattern means literally is taken when it exists. Whatever means nothing is told of and left out;
-// paths that are no patterns are taken as they are.
+// paths that are no patterns are taken as they are. Only for commands that destroy nothing.
 std::vector<std::string> expanded(Context& context, const std::vector<std::string>& texts);
+
+// For a command that destroys or replaces. Each argument is a name, or with `glob` a pattern,
+// whatever exists. So the command means the same when it runs again.
+std::vector<std::string> named(Context& context, const std::vector<std::string>& texts, bool glob);
+// Declares --glob.
+void add_glob_flag(Command command, bool& glob);
+// What to add to `not_found` for an argument that its user may have meant as a pattern; or nothing.
+std::string glob_hint(const std::string& text, bool glob);
 
 // Lines of results of which there may be very many: written at once on a terminal, in pieces
 // elsewhere.

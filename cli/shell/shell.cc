@@ -127,8 +127,6 @@ int Shell::run_words(Words words) {
     return list_local(words);
   }
   words.front() = meant_command(said);
-  // One name is enough: it goes to where one is.
-  if (said == "upload" && words.size() == 2 && !words[1].starts_with("-")) words.push_back(".");
   return run_command(words);
 }
 
@@ -153,7 +151,6 @@ std::optional<int> Shell::ask_for_name(Words& words) {
   if (name.empty()) return misuse(context_, "no name was given; nothing was done");
   words.push_back("--");
   words.push_back(name);
-  if (words.front() == "upload") words.push_back(".");
   return std::nullopt;
 }
 

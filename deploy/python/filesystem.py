@@ -5,7 +5,6 @@ import contextlib
 import datetime
 import errno
 import functools
-import glob
 import os
 import posixpath
 import secrets
@@ -45,6 +44,16 @@ def _os_errors(path: str) -> Iterator[None]:
         if error.code not in ERRNOS:
             raise
         raise OSError(ERRNOS[error.code], str(error).removesuffix(f": {path}"), path) from error
+
+
+@contextlib.contextmanager
+def _hint_at_glob(paths: Any, glob: bool) -> Iterator[None]:
+    try:
+        yield
+    except FileNotFoundError as error:
+        if not glob and has_signs(paths):
+            error.strerror = f"{error.strerror}; if it is a pattern, add glob=True"
+        raise
 
 
 def _described(path: str, info: Fields) -> Fields:
@@ -135,8 +144,8 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
             return False
         return True
 
-    def _view(self) -> MaskedView:
-        return MaskedView(self, self._has_name)
+    def _view(self, patterns: bool | None = None) -> MaskedView:
+        return MaskedView(self, self._has_name, patterns)
 
     def glob(self, path: str, *arguments: Any, **options: Any) -> Any:
         view = self._view()
@@ -149,7 +158,9 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
     def expand_path(self, path: Any, *arguments: Any, **options: Any) -> list[str]:
         if not has_signs(path) or options.get("assume_literal"):
             return list(super().expand_path(path, *arguments, **options))
-        view = self._view()
+        return self._expanded(self._view(), path, *arguments, **options)
+
+    def _expanded(self, view: MaskedView, path: Any, *arguments: Any, **options: Any) -> list[str]:
         try:
             return sorted(map(unmasked, view.expand_path(view.masked(path), *arguments, **options)))
         except FileNotFoundError:  # it would show the masks
@@ -248,13 +259,19 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
             self.client.remove(self._entry(path))
 
     def rm(self, path: str | list[str], recursive: bool = False,
-           maxdepth: int | None = None) -> None:
+           maxdepth: int | None = None, *, glob: bool = False) -> None:
+        """Each path is a name, or with `glob` a pattern, whatever exists."""
+        with _hint_at_glob(path, glob):
+            self._rm(self._view(glob), path, recursive, maxdepth)
+
+    def _rm(self, view: MaskedView, path: Any, recursive: bool, maxdepth: int | None) -> None:
         if maxdepth is not None:
-            self._remove_if_empty(self.expand_path(path, recursive=recursive, maxdepth=maxdepth))
+            self._remove_if_empty(self._expanded(view, path, recursive=recursive,
+                                                 maxdepth=maxdepth))
             return
         paths = self._strip_protocol(path if isinstance(path, list) else [path])
-        named = {found for each in paths
-                 for found in (self.expand_path(each) if glob.has_magic(each) else [each])}
+        named = {found for each in paths for found in
+                 (self._expanded(view, each) if has_signs(view.masked(each)) else [each])}
         for each in sorted(named, reverse=True):  # the entries of a directory before it
             with _os_errors(each):
                 self._remove(self._entry(each), recursive)
@@ -292,15 +309,20 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
             self.client.copy(source, self._place(target))
 
     def mv(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None,
-           **options: Any) -> None:
-        """One name moves in one step. Of patterns and lists, each file does."""
-        view = self._view()
+           *, glob: bool = False, **options: Any) -> None:
+        """Each source is a name, or with `glob` a pattern, whatever exists. One name moves in one
+        step. Of patterns and lists, each file does."""
+        with _hint_at_glob(path1, glob):
+            self._mv(self._view(glob), path1, path2, recursive, maxdepth)
+
+    def _mv(self, view: MaskedView, path1: Any, path2: Any, recursive: bool,
+            maxdepth: int | None) -> None:
         if isinstance(path1, list) and isinstance(path2, list) and len(path1) == len(path2) and (
                 maxdepth is None and not has_signs(view.masked(path1))):
             self._move(list(zip(self._strip_protocol(path1), path2)), with_trees=True)
             return
         if isinstance(path1, list) or isinstance(path2, list) or maxdepth is not None or (
-                glob.has_magic(view.masked(path1))
+                has_signs(view.masked(path1))
                 or str(path1).endswith("/") and self.isdir(path2)):
             self._move(self._pairs(view, path1, path2, recursive=recursive, maxdepth=maxdepth))
             return

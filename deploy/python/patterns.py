@@ -38,26 +38,30 @@ def _masked_pattern(pattern: str) -> str:
 
 
 class MaskedView(AbstractFileSystem):  # type: ignore[misc]
-    """The names of `fs`. `has_name` says whether a path exists, also as a link to nothing."""
+    """The names of `fs`. `has_name` says whether a path exists, also as a link to nothing.
+
+    With `patterns` True, a path with signs is a pattern, and with False a name, whatever exists."""
 
     cachable = False
     root_marker = "/"
 
-    def __init__(self, fs: AbstractFileSystem, has_name: Callable[[str], bool]):
+    def __init__(self, fs: AbstractFileSystem, has_name: Callable[[str], bool],
+                 patterns: bool | None = None):
         super().__init__()
         self._fs, self._has_name = fs, has_name
+        self._is_name = has_name if patterns is None else lambda _: not patterns
         self._pairs: list[tuple[str, str]] = []
         self._target_is_directory = False
 
     def masked(self, path: Any) -> Any:
-        """Masks the names of a path from the root on, as far as they exist. Takes lists too."""
+        """Masks the names of a path from the root on, as far as they are names. Takes lists too."""
         if isinstance(path, (list, tuple, set)):
             return [self.masked(each) for each in path]
         slash = "/" if os.fspath(path).endswith("/") else ""
         names = self._fs._strip_protocol(path).rstrip("/").split("/")
         literal = 0
         while literal < len(names) and (not glob.has_magic(names[literal])
-                                        or self._has_name("/".join(names[:literal + 1]))):
+                                        or self._is_name("/".join(names[:literal + 1]))):
             literal += 1
         return "/".join([*(name.translate(MASKS) for name in names[:literal]),
                          *map(_masked_pattern, names[literal:])]) + slash

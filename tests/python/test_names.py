@@ -63,8 +63,25 @@ def test_rm(fs, tmp_path):
     fs.rm(f"{top}/d[1]", recursive=True)
     assert found(fs, top) == same(["r1.csv", "s1", "q1", "d1/x2"])
     top = tree(fs)
-    fs.rm(f"{top}/d*]", recursive=True, maxdepth=5)
+    fs.rm(f"{top}/d*]", recursive=True, maxdepth=5, glob=True)
     assert found(fs, top) == same(name for name in NAMES if not name.startswith("d["))
+
+
+def test_rm_and_mv_mean_the_same_a_second_time(fs, tmp_path):
+    calls = [lambda top, name: fs.rm(f"{top}/{name}"),
+             lambda top, name: fs.rm([f"{top}/{name}"], recursive=True, maxdepth=2),
+             lambda top, name: fs.mv(f"{top}/{name}", f"{top}-to/"),
+             lambda top, name: fs.mv([f"{top}/{name}"], f"{top}-to/")]
+    odd = ["r[1].csv", "s*", "q?"]
+    for call in calls:
+        top = tree(fs)
+        for name in odd:
+            call(top, name)
+            assert fails(FileNotFoundError, call, top, name)
+        assert found(fs, top) == same(name for name in NAMES if name not in odd)
+    top = tree(fs)
+    fs.rm(f"{top}/r[1].csv", glob=True)
+    assert found(fs, top) == same(name for name in NAMES if name != "r1.csv")
 
 
 def test_copy_get_and_put(fs, tmp_path):
@@ -96,7 +113,7 @@ def test_mv(fs, tmp_path):
     top = tree(fs)
     fs.mv(f"{top}/r[1].csv", f"{top}-a/one")
     fs.mv([f"{top}/s*"], [f"{top}-a/two"])
-    fs.mv(f"{top}/d[1]/*", f"{top}-a/")
+    fs.mv(f"{top}/d[[]1]/*", f"{top}-a/", glob=True)
     assert found(fs, f"{top}-a") == {"one": "r[1].csv", "two": "s*", "x[2]": "d[1]/x[2]",
                                      "x2": "d[1]/x2"}
     assert found(fs, top) == same(["r1.csv", "s1", "q?", "q1", "d1/x2"])
@@ -106,11 +123,14 @@ def test_mv_loses_nothing(fs, tmp_path):
     def contents(top):
         return sorted({**found(fs, top), **{"to/" + name: content for name, content
                                             in found(fs, top + "-to").items()}}.values())
-    moves = [lambda top: fs.mv(f"{top}/*", f"{top}-to/"),  # the directories stay
-             lambda top: fs.mv(f"{top}/*", f"{top}-to/", recursive=True, maxdepth=1),
-             lambda top: fs.mv(f"{top}/*", f"{top}/", recursive=True),  # onto themselves
+
+    def move_all(top, target, **options):
+        fs.mv(f"{top}/*", target, glob=True, **options)
+    moves = [lambda top: move_all(top, f"{top}-to/"),  # the directories stay
+             lambda top: move_all(top, f"{top}-to/", recursive=True, maxdepth=1),
+             lambda top: move_all(top, f"{top}/", recursive=True),  # onto themselves
              lambda top: fs.mv([f"{top}/s1"], [f"{top}/s1"]),
-             lambda top: fs.mv(f"{top}/*", f"{top}/d[1]/", recursive=True),  # into a source
+             lambda top: move_all(top, f"{top}/d[1]/", recursive=True),  # into a source
              lambda top: fs.mv([f"{top}/d[1]", f"{top}/s1"], [f"{top}-to/d", f"{top}-to/s"],
                                recursive=True)]
     for move in moves:
@@ -129,7 +149,7 @@ def test_mv_loses_nothing(fs, tmp_path):
         rename(*arguments)
     fs.client.rename = rename_while_a_file_arrives
     try:
-        fs.mv(f"{top}/*", f"{top}-to/", recursive=True)
+        move_all(top, f"{top}-to/", recursive=True)
     finally:
         del fs.client.rename
     assert found(fs, top) == {"d1/late": "late"} and found(fs, f"{top}-to") == same(NAMES)

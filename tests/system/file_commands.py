@@ -264,14 +264,40 @@ def remote_patterns(t):
     os.mkdir(target)
     ctl("get", "/t/*.*", target)
     check_equal(sorted(os.listdir(target)), ["a.txt", "b.log"], "get")
-    check_equal(lines(ctl("mv", "--dry-run", "/t/*.*", "/t/e")),
+    check_equal(lines(ctl("mv", "--dry-run", "--glob", "/t/*.*", "/t/e")),
                 ["would move /t/a.txt to /t/e/a.txt", "would move /t/b.log to /t/e/b.log"],
                 "mv --dry-run")
-    ctl("mv", "/t/*.*", "/t/e")
+    ctl("mv", "--glob", "/t/*.*", "/t/e")
     check_equal(cluster.names_in("/t/e"), ["a.txt", "b.log", "four"], "mv")
-    ctl("rm", "/t/e/*")
+    ctl("rm", "--glob", "/t/e/*")
     check_equal(cluster.names_in("/t/e"), [], "rm")
     check_equal(lines(ctl("ls", "/t")), ["docs", "e"], "what is left")
+
+
+@test
+@shares_cluster
+def a_command_that_destroys_means_the_same_when_it_runs_again(t):
+    cluster = t.cluster(storages=2)
+    ctl = cluster.ctl
+    ctl("mkdir", "/to", "/d1")
+    for name, other in (("r[1].csv", "r1.csv"), ("s*", "s1"), ("q?", "q1")):
+        cluster.put_bytes(b"other", "/" + other)
+        for command in (("rm", "/" + name), ("rm", "-r", "/" + name), ("mv", "/" + name, "/to")):
+            cluster.put_bytes(b"named", "/" + name)
+            ctl(*command)
+            check("--glob" in ctl(*command, wanted=3).err, f"a second {command} gives no hint")
+        check("--glob" in ctl("rm", "-f", "/" + name).err, "rm -f gives no hint")
+        local = write_bytes(t.path("local"), b"mine")
+        check("--glob" in ctl("get", "/" + name, local, wanted=3).err, "get gives no hint")
+        check_equal(read_bytes(local), b"mine", "the local file")
+        ctl("get", "--glob", "/" + name, local)
+        check_equal(read_bytes(local), b"other", "the local file after get --glob")
+        check(cluster.exists("/" + other), f"{other} is gone")
+    cluster.put_bytes(b"named", "/r[1].csv")
+    ctl("rm", "--glob", "/r[1].csv")
+    check_equal(cluster.names_in("/"), ["d1", "q1", "r[1].csv", "s1", "to"], "after a pattern")
+    ctl("rm", "--glob", "/r\\[1].csv")
+    check(not cluster.exists("/r[1].csv"), "a backslash does not make a sign plain")
 
 
 @test

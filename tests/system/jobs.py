@@ -85,7 +85,7 @@ def a_cluster_that_is_full_of_small_files_frees_its_packs(t):
     while takes(cluster, "-r", t.path("tree"), f"/t{trees}"):
         trees += 1
         check(trees < 40, "the cluster does not get full")
-    cluster.ctl("rm", "/t*/f000[1-9]")
+    cluster.ctl("rm", "--glob", "/t*/f000[1-9]")
     cluster.ctl("history", "forget", "/")
     large = t.source(8 * MIB)
     wait_until(lambda: takes(cluster, large, "/large"), "that the space comes back", 120)

@@ -241,6 +241,6 @@ def a_watcher_hears_of_all_names_when_the_heads_have_forgotten_changes(t):
         cluster.ctl("rm", "/d/removed")
         cluster.put_bytes(b"new", "/d/made")
         cluster.ctl("mkdir", "/later")
-        wait_until(lambda: cluster.begin("events", "--since", since, "-n", "1").wait() != 0,
+        wait_until(lambda: cluster.begin("events", "--since", since, "--no-follow").wait() != 0,
                    "that the heads forget the events", 120)
     check("CREATE d/made" in listener.until("DELETE d/removed"), "the new file")

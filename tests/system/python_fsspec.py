@@ -102,7 +102,7 @@ def fsspec_handles_trees_links_and_errors(t):
     check_equal(fs.cat("/far/up/a/1.csv"), b"through", "a file through links")
     refusal(OSError, fs.rm, "/far")
     fs.rm(["/far/up", "/far"], recursive=True)
-    fs.rm("/tree/a/?.csv")
+    fs.rm("/tree/a/?.csv", glob=True)
     check_equal(cluster.names_in("/tree/a"), ["10.csv", "11.csv", "empty"], "what is left")
     refusal(FileNotFoundError, fs.rm, "/far")
     refusal(FileExistsError, fs.mkdir, "/tree")

@@ -438,3 +438,20 @@ ls
     check_equal(done.returncode, USAGE, "the exit status of a quote that is not closed")
     check(not cluster.exists("/never"), "nothing is done after exit")
     check_equal(run_script(cluster, "").returncode, 0, "the exit status of an empty script")
+
+
+@test
+def the_directory_of_the_shell_is_a_target_and_no_pattern(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    cluster.ctl("mkdir", "/run[1]", "/run1")
+    cluster.ctl("touch", "/run[1]/a.csv", "/run1/a.csv", "/run1/b")
+    first, second = (write_bytes(t.path(name), b"content") for name in ("first", "second"))
+    done = run_script(cluster, f"""cd '/run[1]'
+upload --bwlimit 10M {first}
+upload {second} -p
+rm --glob '*.csv'
+delete b
+""")
+    check_equal(done.returncode, NOT_FOUND, f"the exit status; it says {done.stderr}")
+    check_equal(cluster.names_in("/run[1]"), ["first", "second"], "the directory of the shell")
+    check_equal(cluster.names_in("/run1"), ["a.csv", "b"], "the directory that it would match")

@@ -127,6 +127,7 @@ int remove_dirs(Context& context, const RemoveDirOptions& options) {
 struct MoveOptions {
   std::vector<std::string> paths;  // sources, then the target
   bool keep = false;               // what is at the target
+  bool glob = false;
   bool dry_run = false;
   std::shared_ptr<LockChoice> lock;
 };
@@ -135,6 +136,7 @@ struct MoveOptions {
 void pretend_move(Context& context, const MoveOptions& options, const std::string& from,
                   const std::string& to) {
   auto source = context.stat(from);
+  if (source.code() == Code::not_found) source.error().text += glob_hint(from, options.glob);
   if (!source) return (void)context.fail(from, source.error());
   auto there = context.kind_of(to);
   if (!there) return (void)context.fail(to, there.error());
@@ -169,6 +171,7 @@ void move_one(Context& context, const MoveOptions& options, const std::string& t
   auto renamed = context.session().run<RenameReply>([&](Client& client) {
     return trees::move(client, Rename{*from, *to, !options.keep}, *lock);
   });
+  if (renamed.code() == Code::not_found) renamed.error().text += glob_hint(text, options.glob);
   if (!renamed) return (void)context.fail(*from, renamed.error());
   taken.add(*to, *from);
   if (!context.json()) {
@@ -189,7 +192,7 @@ int move(Context& context, MoveOptions options) {
   if (!target) return context.fail(text, target.error());
   auto kind = context.kind_of(*target);
   if (!kind) return context.fail(*target, kind.error());
-  const std::vector<std::string> sources = expanded(context, options.paths);
+  const std::vector<std::string> sources = named(context, options.paths, options.glob);
   const size_t count = std::max(sources.size(), options.paths.size());
   TakenNames taken;
   for (const std::string& source : sources) {
@@ -306,8 +309,8 @@ void declare_namespace_commands(Command dfsctl) {
              "leave alone what is not empty, and say nothing");
   add_verbose_flag(rmdir);
 
-  Command mv =
-      dfsctl.add("mv", "rename, or move into a directory", {"dfsctl mv '/inbox/*.pdf' /archive/"});
+  Command mv = dfsctl.add("mv", "rename, or move into a directory",
+                          {"dfsctl mv --glob '/inbox/*.pdf' /archive/"});
   MoveOptions& moving = mv.runs(move);
   mv.option("PATH", moving.paths, "what to move, then the new name or directory").at_least(2);
   mv.flag("-n,--no-replace,--no-clobber", moving.keep,
@@ -316,7 +319,7 @@ void declare_namespace_commands(Command dfsctl) {
   add_verbose_flag(mv);
   mv.flag("--dry-run", moving.dry_run, "only print what would be moved");
   moving.lock = add_lock_options(mv, true);
-  mv.notes("Sources may be patterns.");
+  add_glob_flag(mv, moving.glob);
 
   Command touch_app = dfsctl.add(
       "touch", "make empty files where there is nothing, or set times",

@@ -19,6 +19,7 @@ constexpr uint64_t kCountedMax = 10'000;  // of what is below; nobody waits for 
 struct RemoveOptions {
   std::vector<std::string> paths;
   bool recursive = false;
+  bool glob = false;
   bool force = false;
   bool ask = false;
   bool dry_run = false;
@@ -100,15 +101,23 @@ Result<void> remove_one(Context& context, const RemoveOptions& options, const st
 }
 
 int remove_paths(Context& context, const RemoveOptions& options) {
-  for (const std::string& text : expanded(context, options.paths)) {
+  for (const std::string& text : named(context, options.paths, options.glob)) {
     if (context.interrupted()) break;
     auto path = normal_path(text);
     if (!path) {
       context.fail(text, path.error());
       continue;
     }
-    const Result<void> removed = remove_one(context, options, *path);
-    if (removed || (options.force && removed.code() == Code::not_found)) continue;
+    Result<void> removed = remove_one(context, options, *path);
+    if (removed) continue;
+    if (removed.code() == Code::not_found) {
+      const std::string hint = glob_hint(text, options.glob);
+      if (options.force && !hint.empty()) {
+        context.say("dfsctl rm: " + printable(*path) + ": nothing has this name" + hint);
+      }
+      if (options.force) continue;
+      removed.error().text += hint;
+    }
     context.fail(removed.code() == Code::usage ? "" : *path, removed.error());
     // No head answers, so the other paths would only wait as long again.
     if (is_retryable(removed.code()) && removed.error().cause.contains("service")) break;
@@ -117,10 +126,12 @@ int remove_paths(Context& context, const RemoveOptions& options) {
 }
 
 void declare_rm_command(Command dfsctl) {
-  Command rm = dfsctl.add("rm", "remove files and directories",
-                          {"dfsctl rm --dry-run '/tmp/*.part'", "dfsctl rm -r /photos/2019"});
+  Command rm =
+      dfsctl.add("rm", "remove files and directories",
+                 {"dfsctl rm --dry-run --glob '/tmp/*.part'", "dfsctl rm -r /photos/2019"});
   RemoveOptions& options = rm.runs(remove_paths);
-  rm.option("PATH", options.paths, "what to remove; may be a pattern").required();
+  rm.option("PATH", options.paths, "what to remove").required();
+  add_glob_flag(rm, options.glob);
   rm.flag("-r,-R,--recursive", options.recursive,
           "directories with all below, at once; on a terminal it asks first");
   Option force = rm.flag("-f,--force", options.force, "no error when it is not there, no question");

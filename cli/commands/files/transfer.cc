@@ -158,7 +158,8 @@ bool must_look(const PutOptions& options) {
          local_kind(options.paths.front()) == TargetKind::directory;
 }
 
-int put(Context& context, const PutOptions& options) {
+int put(Context& context, PutOptions options) {
+  if (options.paths.size() == 1) options.paths.emplace_back(".");  // in the shell
   const auto transfer = put_options(context, options);
   if (!transfer) return context.fail("", transfer.error());
   const std::string& target_text = options.paths.back();
@@ -183,6 +184,7 @@ int put(Context& context, const PutOptions& options) {
 struct GetOptions {
   std::vector<std::string> paths;  // sources, then the target
   std::string from;
+  bool glob = false;
   bool recursive = false;
   bool modes = false;
   std::shared_ptr<LockChoice> lock;
@@ -249,6 +251,33 @@ void Get::run(const std::string& text, const std::string& target, TargetKind kin
   if (teller_.move_file({*local, *remote}, order_) && alone) taken_.add(*local, *remote);
 }
 
+// Without --glob, an argument is a pattern only because nothing has that name. Such a guess must
+// replace no local file.
+std::vector<std::string> sources_of_get(Context& context, const GetOptions& options,
+                                        const std::string& target, TargetKind kind) {
+  if (options.glob) return named(context, options.paths, true);
+  std::vector<std::string> sources;
+  for (const std::string& text : options.paths) {
+    const std::vector<std::string> found = expanded(context, {text});
+    const auto replaces = [&](const std::string& path) {
+      if (path == text || target == "-") return false;
+      const fs::path local =
+          kind == TargetKind::directory ? fs::path(target) / base_name(path) : fs::path(target);
+      std::error_code unknown;
+      return fs::exists(fs::symlink_status(local, unknown));
+    };
+    const auto taken = std::ranges::find_if(found, replaces);
+    if (taken == found.end()) {
+      sources.insert(sources.end(), found.begin(), found.end());
+      continue;
+    }
+    context.fail(
+        text, Error{Code::not_found, "nothing has this name, and its match " + printable(*taken) +
+                                         " would replace a local file" + glob_hint(text, false)});
+  }
+  return sources;
+}
+
 int get(Context& context, GetOptions options) {
   TransferOptions transfer = transfer_options(context);
   if (!options.from.empty()) {
@@ -276,7 +305,7 @@ int get(Context& context, GetOptions options) {
   if (target.empty()) return context.fail("", no_local_path());
   if (target == "/dev/stdout") target = "-";  // which may be a file, to be written and not replaced
   const TargetKind kind = target == "-" ? TargetKind::file : local_kind(target);
-  const std::vector<std::string> sources = expanded(context, options.paths);
+  const std::vector<std::string> sources = sources_of_get(context, options, target, kind);
   const size_t count = std::max(sources.size(), options.paths.size());
   Get getting(context, options, transfer);
   for (const std::string& text : sources) {
@@ -311,7 +340,7 @@ void declare_transfer_commands(Command dfsctl) {
                  {"dfsctl put -r --exclude '*.tmp' photos /", "tar c dir | dfsctl put - /dir.tar"});
   PutOptions& putting = put_app.runs(put);
   put_app.option("PATH", putting.paths, "local files (- for stdin), then the remote target")
-      .at_least(2);
+      .at_least(dfsctl.context().in_shell ? 1 : 2);
   put_app.flag("-r,-R,--recursive", putting.recursive, "directories with all below");
   put_app.flag("-p,--preserve", putting.modes, "modes also for what is there already");
   put_app.flag("--allow-changing", putting.may_change,
@@ -342,7 +371,8 @@ void declare_transfer_commands(Command dfsctl) {
   add_stale_flag(get_app);
   add_cache_flag(get_app);
   add_at_option(get_app);
-  get_app.notes("Sources may be patterns.");
+  add_glob_flag(get_app, getting.glob);
+  get_app.notes("Sources may be patterns. To replace local files, a pattern needs --glob.");
 
   Command cat_app =
       dfsctl.add("cat", "write files to stdout", {"dfsctl cat '/logs/2026-01-*.log' | grep error"});
