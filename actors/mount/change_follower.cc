@@ -56,7 +56,7 @@ Task<void> ChangeFollower::run() {
   for (bool has_failed = false;;) {
     const Result<bool> more = DFS_AWAIT(follow());
     if (!more && !has_failed && !is_retryable(more.code())) {
-      common_.bus.log(Level::warn, "watchers hear of no changes for now",
+      common_.bus.log(Level::warn, "watchers hear of no changes",
                       {{"why", more.error().describe()}});
     }
     has_failed = !more;

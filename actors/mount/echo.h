@@ -48,7 +48,7 @@ struct Echo {
   bool is_directory = false;
   EchoWay way = {};
   EchoWay to = {};  // of a move
-  Ino made = 0;
+  Node node = 0;    // that `make` makes; the earlier generation that `remove` ends
 };
 
 }  // namespace dfs::mount

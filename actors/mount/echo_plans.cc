@@ -102,7 +102,7 @@ EchoWay EchoPlans::way_to(const NameIn& name, Ino found) {
 
 // The kernel must ask for a name unless it has the right inode for it. A directory that it has at
 // the target of its move comes back with a look-up.
-Task<void> EchoPlans::send(EchoCall call, NameChange change, EchoWay way, EchoWay to, Ino made) {
+Task<void> EchoPlans::send(EchoCall call, NameChange change, EchoWay way, EchoWay to, Node node) {
   std::vector<CachedName> wrong;
   for (const EchoWay* each : {&way, &to}) {
     if (each->empty()) continue;
@@ -114,7 +114,7 @@ Task<void> EchoPlans::send(EchoCall call, NameChange change, EchoWay way, EchoWa
   if (!wrong.empty()) {
     DFS_AWAIT(common_.wait_at_most(kEchoExpiryWait, common_.kernel.expire_names(wrong)));
   }
-  Echo echo{call, change.index, is_directory(change.inode), std::move(way), std::move(to), made};
+  Echo echo{call, change.index, is_directory(change.inode), std::move(way), std::move(to), node};
   const int error = DFS_AWAIT(perform_(std::move(echo)));
   was_cancelled_ = was_cancelled_ || error == ECANCELED;
 }
@@ -161,28 +161,59 @@ Task<void> EchoPlans::repeat(NameChange change) {
   }
 }
 
+bool EchoPlans::is_in_use(const std::optional<NameIn>& place, const InodeInfo& inode) const {
+  return place && can_be_real(inode) && names_.find(at_of(*place)) == inode.ino &&
+         (is_directory(inode) || system_.is_open(inode.ino));
+}
+
+Task<void> EchoPlans::step_aside(NameChange change, NameIn place) {
+  const Ino ino = change.inode.ino;
+  return send(EchoCall::move, change, way_to(place, ino), way_to(elsewhere(ino), 0));
+}
+
+// A look-up by a program can take the name first. The echo before it must not happen twice.
+Task<void> EchoPlans::step_back(NameChange change, NameIn place) {
+  const Ino ino = change.inode.ino;
+  const bool was_cancelled = was_cancelled_;
+  const NameIn aside = elsewhere(ino);
+  for (int tries = 0; tries < kTriesOfChange && names_.find(at_of(aside)) == ino; ++tries) {
+    DFS_AWAIT(send(EchoCall::move, change, way_to(aside, ino), way_to(place, 0)));
+  }
+  was_cancelled_ = was_cancelled;
+}
+
 // The name must be free for the call. A program may use it already, so the inode steps aside. Else
 // an open file would look deleted, and a directory would lose the mounts on it.
 Task<void> EchoPlans::tell_made(NameChange change) {
   const InodeInfo inode = change.inode;
   const std::optional<NameIn> place = place_of(change.at, change);
-  const bool is_in_use = place && can_be_real(inode) && names_.find(at_of(*place)) == inode.ino &&
-                         (is_directory(inode) || system_.is_open(inode.ino));
-  if (is_in_use && is_directory(inode)) {
+  const bool steps_aside = is_in_use(place, inode);
+  if (steps_aside && is_directory(inode)) {
     DFS_AWAIT(send(EchoCall::look, change, way_to(elsewhere(inode.ino), inode.ino)));
     DFS_AWAIT(send(EchoCall::make, change, way_to(*place, 0), {}, inode.ino));
-  } else if (is_in_use) {
-    const NameIn aside = elsewhere(inode.ino);
-    DFS_AWAIT(send(EchoCall::move, change, way_to(*place, inode.ino), way_to(aside, 0)));
-    DFS_AWAIT(send(EchoCall::make, change, way_to(*place, 0), {}, phantom_for(inode)));
-    DFS_AWAIT(send(EchoCall::move, change, way_to(aside, inode.ino), way_to(*place, 0)));
   } else if (place) {
+    if (steps_aside) DFS_AWAIT(step_aside(change, *place));
     DFS_AWAIT(send(EchoCall::make, change, way_to(*place, 0), {}, phantom_for(inode)));
+    if (steps_aside) DFS_AWAIT(step_back(change, *place));
   }
   DFS_AWAIT(change.unfinished ? await_close(change) : tell_other_names(change, change.at));
 }
 
+// To the kernel, a put has replaced the file that programs have open. Its watchers must watch anew.
+Task<void> EchoPlans::end_earlier_generations(NameChange change) {
+  const Ino ino = change.inode.ino;
+  const std::vector<Node> nodes = system_.take_earlier_nodes(ino);
+  if (nodes.empty()) co_return;
+  std::vector<CachedName> names;
+  for (const NameIn& name : names_.names_of(ino)) names.push_back({name.directory, name.name, ino});
+  DFS_AWAIT(common_.wait_at_most(kEchoExpiryWait, common_.kernel.expire_names(names)));
+  for (const Node node : nodes) {
+    DFS_AWAIT(send(EchoCall::remove, change, way_to(elsewhere(phantom_for({})), ino), {}, node));
+  }
+}
+
 Task<void> EchoPlans::tell_written(NameChange change) {
+  DFS_AWAIT(end_earlier_generations(change));
   DFS_AWAIT(tell_each_name(EchoCall::write, change));
   DFS_AWAIT(await_close(change));
   if (!change.unfinished) DFS_AWAIT(tell_closed(change.inode.ino));
@@ -231,9 +262,13 @@ Task<void> EchoPlans::tell_each_name(EchoCall call, NameChange change) {
 Task<void> EchoPlans::tell_other_names(NameChange change, ChangedName except) {
   const InodeInfo inode = change.inode;
   if (inode.links == 0 || is_directory(inode) || !can_be_real(inode)) co_return;
-  const std::vector<NameIn> others = names_.names_of(inode.ino);
+  std::vector<NameIn> others = names_.names_of(inode.ino);
+  std::erase_if(others, [&](const NameIn& name) {
+    return !knows(name.directory) || name == NameIn{except.directory, except.name};
+  });
+  const bool has_lost_name = change.deed != NameDeed::made;
+  if (others.empty() && has_lost_name && knows(inode.ino)) others.push_back(elsewhere(inode.ino));
   for (const NameIn& name : others) {
-    if (!knows(name.directory) || name == NameIn{except.directory, except.name}) continue;
     DFS_AWAIT(send(EchoCall::touch, change, way_to(name, inode.ino)));
   }
 }
@@ -283,15 +318,18 @@ Task<void> EchoPlans::tell_moved(NameChange change) {
   const std::optional<NameIn> from = place_of(change.at, change);
   const std::optional<NameIn> to = place_of(change.to, change);
   const std::optional<NameIn> has = is_directory(inode) ? reachable_name(inode.ino) : std::nullopt;
-  const bool is_real =
-      can_be_real(inode) && (!has || has == from || has == to || has->directory == kElsewhere);
+  const bool steps_aside = !is_directory(inode) && is_in_use(to, inode);
+  const bool is_real = can_be_real(inode) && !steps_aside &&
+                       (!has || has == from || has == to || has->directory == kElsewhere);
   const Ino found = is_real ? inode.ino : phantom_for(inode);
   const Ino replaced = ended_or(0, change.replaced);
+  if (steps_aside) DFS_AWAIT(step_aside(change, *to));
   if (from || to || knows(found)) {
     EchoWay source = way_to(from ? *from : elsewhere(found), found);
     EchoWay target = to ? way_to(*to, replaced) : way_to(elsewhere(phantom_for(inode)), replaced);
     DFS_AWAIT(send(EchoCall::move, change, std::move(source), std::move(target)));
   }
+  if (steps_aside) DFS_AWAIT(step_back(change, *to));
   change.inode = change.replaced;
   if (change.inode.ino != 0) DFS_AWAIT(tell_other_names(change, change.to));
 }

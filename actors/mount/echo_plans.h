@@ -50,14 +50,18 @@ class EchoPlans {
 
   Task<void> repeat(NameChange change);
   Task<void> tell_made(NameChange change);
+  bool is_in_use(const std::optional<NameIn>& place, const InodeInfo& inode) const;
+  Task<void> step_aside(NameChange change, NameIn place);
+  Task<void> step_back(NameChange change, NameIn place);
   Task<void> tell_written(NameChange change);
+  Task<void> end_earlier_generations(NameChange change);
   Task<void> await_close(NameChange change);
   Task<void> tell_closed(Ino ino);
   Task<void> tell_each_name(EchoCall call, NameChange change);
   Task<void> tell_other_names(NameChange change, ChangedName except);
   Task<void> tell_removed(NameChange change);
   Task<void> tell_moved(NameChange change);
-  Task<void> send(EchoCall call, NameChange change, EchoWay way, EchoWay to = {}, Ino made = 0);
+  Task<void> send(EchoCall call, NameChange change, EchoWay way, EchoWay to = {}, Node node = 0);
   Task<void> empty_elsewhere();
 
   FileSystem& system_;

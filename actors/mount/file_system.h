@@ -126,6 +126,7 @@ class FileSystem {
   Task<void> hear_of(InodeInfo info, LogIndex index);
   // With `links` 0 if it has surely ended; without attributes if the mount knows none.
   Task<InodeInfo> last_state_of(Ino ino);
+  std::vector<Node> take_earlier_nodes(Ino ino);
   Task<Result<InodeView>> view_for_echo(Node node);  // of any age
   Caller owner_of(Ino ino);
   KernelNames& kernel_names() { return kernel_names_; }

@@ -32,6 +32,11 @@ Task<void> FileSystem::hear_of(InodeInfo info, LogIndex index) {
   if (file) DFS_AWAIT(common_.wait_at_most(kPagesWait, settle_file(file)));
 }
 
+std::vector<Node> FileSystem::take_earlier_nodes(Ino ino) {
+  const FilePointer file = find_file(ino);
+  return file ? file->take_earlier_nodes() : std::vector<Node>();
+}
+
 // With a token that squashes root, only the owner surely has a right.
 Caller FileSystem::owner_of(Ino ino) {
   const ForOthers others = common_.session.opened().others;

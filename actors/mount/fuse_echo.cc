@@ -40,11 +40,24 @@ Answered answer_name(FuseCall call, CachedName name) {
   co_return call.answer_entry(view);
 }
 
+// Its only name ends with this echo.
+Answered answer_earlier_generation(FuseCall call, CachedName name, Node node) {
+  DFS_AWAIT_VALUE(InodeView view, view_of_node(call, node));
+  view.node = node;
+  view.info.links = 1;
+  call.system.kernel_names().add(name.directory, name.name, view.info, Duration::zero());
+  co_return call.answer_entry(view);
+}
+
 Answered look_up_for_echo(FuseCall call, RunningEcho& running, const char* text) {
   for (const EchoWay* way : {&running.echo.way, &running.echo.to}) {
     for (const CachedName& name : *way) {
       if (name.directory != call.ino || name.name != text) continue;
       running.looked_up.push_back(name);
+      const Echo& echo = running.echo;
+      if (echo.call == EchoCall::remove && echo.node != 0 && name == echo.way.back()) {
+        co_return DFS_AWAIT(answer_earlier_generation(call, name, echo.node));
+      }
       co_return DFS_AWAIT(answer_name(call, name));
     }
   }
@@ -83,7 +96,7 @@ Result<void> check_name(const FuseCall& call, const RunningEcho& running, const 
 template <class... Rest>
 Answered make_for_echo(FuseCall call, RunningEcho& running, const char* name, Rest...) {
   DFS_CO_CHECK(check_name(call, running, running.echo.way, call.at(name)));
-  const CachedName made{call.ino, name, running.echo.made};
+  const CachedName made{call.ino, name, running.echo.node};
   co_return DFS_AWAIT(answer_name(call, made));
 }
 

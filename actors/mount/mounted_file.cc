@@ -115,6 +115,17 @@ const ReplacedContent* MountedFile::replaced_at(Node node) const {
   return nullptr;
 }
 
+std::vector<Node> MountedFile::take_earlier_nodes() {
+  std::vector<Node> nodes;
+  for (const std::weak_ptr<Generation>& each : earlier_) {
+    const std::shared_ptr<Generation> generation = each.lock();
+    if (generation && !std::exchange(generation->is_ended_for_watchers, true)) {
+      nodes.push_back(generation->node);
+    }
+  }
+  return nodes;
+}
+
 // The readers keep their node, its pages and its size. So they never get a byte of the new content.
 void MountedFile::begin_generation() {
   std::erase_if(earlier_, [](const auto& each) { return each.expired(); });

@@ -16,6 +16,7 @@ struct Generation {
   Node node = 0;
   size_t readers = 0;
   std::shared_ptr<ReplacedContent> replaced = {};  // once a later generation exists
+  bool is_ended_for_watchers = false;
 };
 
 class MountedFile : public std::enable_shared_from_this<MountedFile> {
@@ -30,6 +31,7 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   std::shared_ptr<Generation> generation_at(Node node) const;  // for the handles of a predecessor
   // What programs still read through an earlier node; null if there is none.
   const ReplacedContent* replaced_at(Node node) const;
+  std::vector<Node> take_earlier_nodes();  // each once
 
   // Takes what an answer says. If another machine has written, the caches are dropped.
   void learn(const InodeInfo& info, AsOf as_of);

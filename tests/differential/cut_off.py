@@ -129,7 +129,7 @@ class CutOffTrial(Trial):
 
         outcome = pool.submit(run)
         place = Path(f"/proc/self/task/{thread.result()}/wchan")
-        wait_until(lambda: outcome.done() or "futex" not in place.read_text(), "the start of a call")
+        wait_until(lambda: outcome.done() or "futex" not in place.read_text(), "its start")
         return outcome
 
     def finish(self) -> None:
@@ -155,7 +155,8 @@ class CutOffTrial(Trial):
 
     def _judge(self, call: Call, error: Error | None, folder: Path) -> None:
         has_rival = call["rival"] != "none"
-        expect(state_of(folder / "d/e/f"), (LATER, MODE) if has_rival else CHANGES[call.name][1], "f")
+        wanted = (LATER, MODE) if has_rival else CHANGES[call.name][1]
+        expect(state_of(folder / "d/e/f"), wanted, "f")
         if call["rival"] == "replace_directory":
             expect({name: state_of(folder / "done/e" / name) for name in ("f", "order")},
                    {"f": (FIRST, MODE), "order": None}, "the directory that has moved")
@@ -183,7 +184,8 @@ class CutOff(Mode):
         return f"call-{next(self._numbers)}"
 
     def sessions(self) -> list[int]:
-        return [each["mount"] for each in self._cluster.ctl("--json", "mount", "list", "--all").json]
+        listed = self._cluster.ctl("--json", "mount", "list", "--all").json
+        return [each["mount"] for each in listed]
 
     def session_of_island(self) -> int:
         def living() -> int:

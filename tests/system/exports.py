@@ -46,7 +46,8 @@ def begin_alone(t, mount, script):
         ip link set lo up; mount -t tmpfs none /run
         again() {{ for _ in $(seq 600); do "$@" && return; sleep 0.1; done; return 1; }}
         {script}""".encode())
-    return mount.begin(f"exec unshare --net --mount --pid --fork --kill-child --mount-proc sh {path}")
+    alone = "unshare --net --mount --pid --fork --kill-child --mount-proc"
+    return mount.begin(f"exec {alone} sh {path}")
 
 
 def run_alone(t, mount, script):

@@ -140,6 +140,45 @@ def a_late_echo_leaves_alone_what_programs_use_already(t):
 
 
 @test
+def a_watcher_hears_of_the_directories_that_a_request_makes_on_its_way(t):
+    cluster, here, _ = watching(t)
+    listener = Listener(t, d=here / "d")
+    cluster.ctl("mkdir", "-p", "/d/a/b/c")
+    check_equal(listener.of(cluster, "/d", "d"), ["CREATE d/a"], "the events")
+
+
+@test
+def a_file_that_was_opened_before_the_echo_of_its_rename_keeps_its_path(t):
+    cluster, here, there = watching(t)
+    listener = Listener(t, d=here / "d")
+    for name in "abc":
+        write_bytes(there / "d/new", b"content")
+        os.rename(there / "d/new", there / f"d/{name}")
+        with open(here / f"d/{name}", "rb") as file:
+            check(f"MOVED_TO d/{name}" in listener.of(cluster, "/d", "d"), "the event")
+            check_equal(os.readlink(f"/proc/self/fd/{file.fileno()}"), here / f"d/{name}", "path")
+
+
+@test
+def the_watcher_of_a_file_hears_when_its_name_leads_to_it_no_more(t):
+    cluster, here, there = watching(t)
+    there.run("cd d; echo one > f; echo one > g; ln g ../h")
+    Listener(t, d=here / "d").of(cluster, "/d", "d")
+    listener = Listener(t, d=here / "d", g=here / "d/g")
+    os.remove(there / "d/g")
+    check("ATTRIB g" in listener.of(cluster, "/d", "d"), "the end of one of two names")
+    write_bytes(t.path("next"), b"two\n")
+    with open(here / "d/f", "rb") as file:
+        listener = Listener(t, f=here / "d/f")
+        cluster.ctl("put", t.path("next"), "/d/f")
+        check_equal(listener.until("DELETE_SELF f"), ["ATTRIB f", "DELETE_SELF f"], "the events")
+        check_equal((file.read(), read_bytes(here / "d/f")), (b"one\n", b"two\n"), "the contents")
+    listener = Listener(t, f=here / "d/f")
+    cluster.ctl("put", t.path("next"), "/d/f")
+    listener.until("CLOSE_WRITE f")
+
+
+@test
 @mostly_waits
 def a_file_that_was_synced_and_closed_gets_its_close_write(t):
     _, here, there = watching(t)

@@ -175,11 +175,12 @@ def a_mount_names_each_option_that_it_does_not_obey(t):
     told = machine.run(f"mount.zdfs zdfs:/ m -o $O,write-back,{','.join(ignored)}").err
     check_equal([line.split()[4] for line in told.splitlines()],
                 [option.partition("=")[0] + ":" for option in ignored], told)
-    check("keeps its options" in machine.run("mount.zdfs zdfs:/ m -o $O,notify").err, "a second one")
+    check("keeps its options" in machine.run("mount.zdfs zdfs:/ m -o $O,notify").err, "a second")
     check("patience" in machine.run("mount.zdfs / m -o remount,patience=9s").err, "a remount")
     check("write-back" in machine.run("mount.zdfs / m -o remount,dirsync", USAGE).err, "dirsync")
     machine.run("dfsctl umount m")
-    check_equal(machine.run("mount.zdfs -f / m -o $O,defaults,noatime,acl,_netdev").err, "", "others")
+    obeyed = "defaults,noatime,acl,_netdev"
+    check_equal(machine.run(f"mount.zdfs -f / m -o $O,{obeyed}").err, "", obeyed)
     check("strictatime" in machine.run("mount.zdfs -sf / m -o $O,strictatime").err, "with -s")
 
 

@@ -87,7 +87,7 @@ class EntryChanges {
   Result<void> add(const Event& event, const std::string& top) {
     if (event.topic == "file-renamed") return add_move(event.fields, top);
     const std::string path = field_in(event.fields, "path");
-    DFS_VALUE(const Spot spot, find_spot(path, top));
+    DFS_VALUE(const Spot spot, find_or_make_way(path, top));
     if (event.topic == "attributes-set") {
       if (path == top) return add_attributes_of_top(spot);
       return push(NameDeed::attributes, spot, spot.entry);
@@ -175,6 +175,21 @@ class EntryChanges {
     return spot;
   }
 
+  // The directories that a request makes on its way have no events.
+  Result<Spot> find_or_make_way(const std::string& path, const std::string& top) {
+    DFS_VALUE(Spot spot, find_spot(path, top));
+    if (spot.parent != 0) return spot;
+    for (size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
+      DFS_VALUE(const Spot step, find_spot(path.substr(0, end), top));
+      if (step.entry.ino != 0) continue;
+      DFS_VALUE(const auto made, after_.get<EntryRow>(keys::entry(step.parent, step.name)));
+      if (!made) return spot;
+      set_entry(step, *made);
+      DFS_CHECK(push(NameDeed::made, step, *made));
+    }
+    return find_spot(path, top);
+  }
+
   // A kernel caches only files and directories. And the target of a symbolic link may be long.
   Result<InodeInfo> inode_of(const EntryRow& entry, bool with_attributes, bool lost_name) {
     const std::string key = keys::inode(entry.ino);
@@ -230,7 +245,7 @@ class EntryChanges {
   // An exchange becomes three moves, with a stop outside the tree.
   Result<void> add_move(const EventFields& fields, const std::string& top) {
     DFS_VALUE(Spot from, find_spot(fields.at("from"), top));
-    DFS_VALUE(Spot to, find_spot(fields.at("to"), top));
+    DFS_VALUE(Spot to, find_or_make_way(fields.at("to"), top));
     const EntryRow moved = std::exchange(from.entry, {});
     const EntryRow other = fields.contains("exchange") ? std::exchange(to.entry, {}) : EntryRow();
     set_entry(from, other);

@@ -40,7 +40,7 @@ Task<void> refuse_way_to(Ino ino, NameChecks& checks, int& answer) {
 }
 
 TEST_CASE_FIXTURE(FakeCluster, "name checks: a successor refuses the first try, not the second") {
-  std::vector<char> memory((1 << 20) + 2 * Notebook::kSlabBytes);
+  std::vector<char> memory((1 << 20) + 4 * Notebook::kSlabBytes);
   Notebook notebook;
   notebook.open(memory);
   KernelNames names(bus, &notebook);

@@ -17,8 +17,8 @@ using std::chrono::seconds;
 
 namespace {
 
-constexpr Duration kSafety = seconds(60);  // then what is left to do is done when all is well
-constexpr uint64_t kStepsMax = 8'000'000;  // of the search through one register's history
+constexpr Duration kSafety = seconds(60);   // then what is left to do is done when all is well
+constexpr uint64_t kStepsMax = 40'000'000;  // of the search through one register's history
 
 class GroupSimulation {
  public:
