@@ -204,8 +204,12 @@ Task<Result<InodeView>> FileSystem::attributes(Who who, Node node) {
   if (may_last_long(*view) && long_caches_.is_lent(view->info)) view->lasts = LongCaches::kLasts;
   note_size(*view);
   const FilePointer file = find_file(ino);
-  if (const ReplacedContent* const old = file ? file->replaced_at(node) : nullptr) {
-    view->info = old->info();
+  if (const auto old = file ? file->earlier_at(node) : nullptr) {
+    view->info = old->replaced->info();
+    if (old->is_ended_for_watchers) {
+      view->info.links = 0;
+      co_return view;
+    }
   } else if (file && file->pages.drops() && common_.settings.is_exact()) {
     // A read may wait for this answer. But the kernel ignores an answer that races with a drop.
     DFS_AWAIT(common_.wait_at_most(kShortWait, file->pages.settle()));

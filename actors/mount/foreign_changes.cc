@@ -65,9 +65,7 @@ Task<Result<InodeView>> FileSystem::view_for_echo(Node node) {
   InodeView view = view_of(*common_.attributes.find(ino));
   note_size(view);
   const FilePointer file = find_file(ino);
-  if (const ReplacedContent* const old = file ? file->replaced_at(node) : nullptr) {
-    view.info = old->info();
-  }
+  if (const auto old = file ? file->earlier_at(node) : nullptr) view.info = old->replaced->info();
   if (view.info.links == 0) view.lasts = {};
   view.info.links = std::max<uint64_t>(view.info.links, 1);
   co_return view;

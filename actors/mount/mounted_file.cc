@@ -105,12 +105,10 @@ InodeInfo MountedFile::attributes() const {
   return info;
 }
 
-const ReplacedContent* MountedFile::replaced_at(Node node) const {
+std::shared_ptr<const Generation> MountedFile::earlier_at(Node node) const {
   for (const std::weak_ptr<Generation>& each : earlier_) {
     const std::shared_ptr<Generation> generation = each.lock();
-    if (generation && generation->node == node && generation->readers > 0) {
-      return generation->replaced.get();
-    }
+    if (generation && generation->node == node && generation->readers > 0) return generation;
   }
   return nullptr;
 }

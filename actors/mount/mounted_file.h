@@ -30,7 +30,7 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   const std::shared_ptr<Generation>& generation() const { return generation_; }
   std::shared_ptr<Generation> generation_at(Node node) const;  // for the handles of a predecessor
   // What programs still read through an earlier node; null if there is none.
-  const ReplacedContent* replaced_at(Node node) const;
+  std::shared_ptr<const Generation> earlier_at(Node node) const;
   std::vector<Node> take_earlier_nodes();  // each once
 
   // Takes what an answer says. If another machine has written, the caches are dropped.

@@ -171,8 +171,10 @@ def the_watcher_of_a_file_hears_when_its_name_leads_to_it_no_more(t):
     with open(here / "d/f", "rb") as file:
         listener = Listener(t, f=here / "d/f")
         cluster.ctl("put", t.path("next"), "/d/f")
-        check_equal(listener.until("DELETE_SELF f"), ["ATTRIB f", "DELETE_SELF f"], "the events")
+        heard = listener.until("ATTRIB f")
         check_equal((file.read(), read_bytes(here / "d/f")), (b"one\n", b"two\n"), "the contents")
+    if "DELETE_SELF f" not in heard:  # newer kernels wait for the close
+        listener.until("DELETE_SELF f")
     listener = Listener(t, f=here / "d/f")
     cluster.ctl("put", t.path("next"), "/d/f")
     listener.until("CLOSE_WRITE f")
