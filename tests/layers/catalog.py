@@ -24,7 +24,8 @@ FAILED_LOGS = "build/test-logs/failed"
 CODE = ("CMake*", "deploy/cmake/*", "actors/*", "broker/*", "cli/*", "messages/*", "tests/*",
         "!*.md", "!*.py", "!*.sh", "!tests/console/*", "!tests/mutants/*", "!tests/released/*",
         f"!{SUPPRESSIONS}")
-SIMULATED_CODE = (*CODE, "!cli/*", "!actors/gateway/*", "!broker/runtime/*", "!*_test.cc")
+SIMULATED_CODE = (*CODE, "!cli/*", "!actors/gateway/*", "!broker/runtime/*", "!*_test.cc",
+                  "!tests/sim/vault/proof_rig.h")
 SIMULATED_PRODUCT = (*SIMULATED_CODE, "!tests/*")
 # The folders of tests/sim/ that only some kinds of simulation run.
 USERS_OF_FOLDER = {"archive": ("archive", "codes"), "foresight": ("foresight",),

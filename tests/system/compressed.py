@@ -149,6 +149,8 @@ def a_tree_of_small_sources_takes_little_more_than_zstd_makes(t):
     """The heads merge small packs, so the space settles after the put."""
     paths = glob.glob(f"{ROOT}/actors/**/*.[ch]*", recursive=True)
     contents = [each for each in map(read_bytes, sorted(paths)) if len(each) > ON_HEADS]
+    # The last files may be too few for a pack. Only short ones then wait on the heads for one.
+    contents.sort(key=lambda content: len(content) < 1500)
     write_files(t.path("tree"), map(len, contents), lambda size, number: contents[number])
     size = size_by_zstd(t, *contents)
 

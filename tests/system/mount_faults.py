@@ -94,21 +94,26 @@ def a_directory_has_its_last_answer_after_the_kernel_has_evicted_it(t):
 @mostly_waits
 def a_directory_that_may_be_gone_has_no_last_answer(t):
     cluster = t.cluster(storages=1, replicas=1)
-    mount = Mount(cluster, "patience=1h", "leases=off")
+    mount = Mount(cluster, "patience=1h", "leases=off", "attributes-last=10s")
     mount.run("mkdir -p a/d b/d b/e full/d held; ! rmdir full")
     held = os.open(mount / "held", os.O_RDONLY)
     t.at_end(lambda: os.close(held))
     cluster.ctl("rm", "-r", "/held")
-    wait_until(lambda: os.fstat(held).st_nlink == 0, "the news of the removal")
+    wait_until(lambda: os.fstat(held).st_nlink == 0, "the news of the removal", 60)
+    mount.run("stat a/d b/d b/e")  # without cached names, the changes would wait in their look-ups
     cluster.freeze("head-1")
 
     def waiting():
         return sorted(each["call"] for each in mount.listed()["status"]["waits"])
-    changes = [mount.begin("exec rmdir a/d"), mount.begin("exec mv -T b/d b/e")]
+    # The kernel looks up the target of any other rename first.
+    exchange = "import ctypes; ctypes.CDLL(None).renameat2(-100, b'b/d', -100, b'b/e', 2)"
+    changes = [mount.begin("exec rmdir a/d"),
+               mount.begin(f'exec /usr/bin/python3 -I -c "{exchange}"')]
     wait_until(lambda: waiting() == ["rename", "rmdir"], "the changes at the heads", 60)
     for run in changes:
         run.process.kill()
         run.wait(60)
+    mount.evict_names()
     doubted = [mount.begin(f"exec test -d {name}") for name in ("a/d", "b/d", "b/e", "held")]
     wait_until(lambda: not mount.listed()["status"]["connected"], "the outage", 60)
     mount.run("test -d full", seconds=60)  # the heads have refused its removal
