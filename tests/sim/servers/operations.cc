@@ -208,6 +208,7 @@ Result<void> restore_archive(Site& site, Users& users) {
 Result<void> restore_without_leader(Site& site, Users& users) {
   site.tell("a former head returns after a restore");
   DFS_CHECK(await_archive(site, users));
+  site.world.run_for(5s);  // the status tells of the newest copy, which the leader may take along
   users.expect_fork();
   for (uint64_t files = site.random.between(1, 6); files > 0; --files) users.put_one();
   const auto leader =
