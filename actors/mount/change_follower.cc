@@ -7,9 +7,21 @@
 namespace dfs::mount {
 
 namespace {
+
 constexpr Duration kFollowRetryPause = std::chrono::seconds(1);
 constexpr Duration kFollowAskDeadline = std::chrono::seconds(10);
 constexpr Duration kPauseLasts = std::chrono::seconds(2);
+constexpr size_t kStepsUpMax = 8192;  // directories on the longest path
+
+Task<void> wait_for(Bus& bus, Signal& signal, Duration limit) {
+  const struct Timer {
+    Bus& bus;
+    Bus::TimerId id;
+    ~Timer() { bus.cancel(id); }
+  } timer{bus, bus.after(limit, [&signal] { signal.notify(); })};
+  DFS_AWAIT(signal.wait());
+}
+
 }  // namespace
 
 ChangeFollower::ChangeFollower(FileSystem& system, EchoPlans::Perform perform,
@@ -18,7 +30,9 @@ ChangeFollower::ChangeFollower(FileSystem& system, EchoPlans::Perform perform,
       common_(system.common()),
       perform_(std::move(perform)),
       rest_(std::move(rest)),
-      plans_(system, [this](Echo echo) { return this->perform(std::move(echo)); }) {}
+      plans_(system, [this](Echo echo) { return this->perform(std::move(echo)); }) {
+  system_.on_found = [this](const CachedName& name, LogIndex index) { note_found(name, index); };
+}
 
 Task<Result<NameChanges>> ChangeFollower::ask() {
   MountSession& session = common_.session;
@@ -52,18 +66,56 @@ void ChangeFollower::advance(LogIndex index) {
   }
 }
 
+void ChangeFollower::note_found(const CachedName& name, LogIndex index) {
+  if (index <= since_ || plans_.is_overtaken({name.directory, name.name}, index)) return;
+  if (early_.size() < kEarlyMax) early_[name.ino] = polls_;
+}
+
+void ChangeFollower::note_caught_up() {
+  std::erase_if(early_, [this](const auto& early) { return early.second < polls_; });
+  lags_ = false;
+  caught_up_.notify();
+}
+
+bool ChangeFollower::is_within_early(Ino directory) const {
+  for (size_t steps = 0; steps < kStepsUpMax && directory != 0 && !early_.empty(); ++steps) {
+    if (is_early(directory)) return true;
+    directory = system_.kernel_names().parent_of(directory);
+  }
+  return false;
+}
+
+Task<void> ChangeFollower::await_echoes_above(Ino directory) {
+  const struct Waiting {
+    size_t& count;
+    ~Waiting() { --count; }
+  } waiting{++waiting_};
+  wanted_.notify();
+  const Instant end = common_.bus.now() + kEntryWaitMax;
+  while (!lags_ && is_within_early(directory)) {
+    DFS_AWAIT(wait_for(common_.bus, caught_up_, end - common_.bus.now()));
+    if (common_.bus.now() >= end) lags_ = true;
+  }
+}
+
 Task<void> ChangeFollower::run() {
   for (bool has_failed = false;;) {
+    ++polls_;
     const Result<bool> more = DFS_AWAIT(follow());
     if (!more && !has_failed && !is_retryable(more.code())) {
       common_.bus.log(Level::warn, "watchers hear of no changes",
                       {{"why", more.error().describe()}});
     }
     has_failed = !more;
+    if (more && !*more) note_caught_up();
     plans_.forget_until(since_);
     DFS_AWAIT(plans_.close_idle_files());
     rest_();
-    DFS_AWAIT(sleep(common_.bus, !more ? kFollowRetryPause : *more ? Duration() : kPollPause));
+    if (!more) {
+      DFS_AWAIT(sleep(common_.bus, kFollowRetryPause));
+    } else {
+      DFS_AWAIT(wait_for(common_.bus, wanted_, *more || waiting_ > 0 ? Duration() : kPollPause));
+    }
   }
 }
 

@@ -21,7 +21,7 @@ constexpr bool is_phantom_directory(Ino phantom) {
   return (phantom & 1) != 0;
 }
 
-// This directory stands for each place that the kernel does not know. Nobody watches it.
+// This directory stands for each place that the kernel does not know. It has no watchers.
 inline constexpr Ino kElsewhere = phantom_of(0, true);
 // Its name in the root is too long for a real one.
 inline std::string name_of_elsewhere() {

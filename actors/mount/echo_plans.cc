@@ -311,10 +311,28 @@ Task<void> EchoPlans::tell_removed(NameChange change) {
   DFS_AWAIT(tell_other_names(change, change.at));
 }
 
+// A program may work in the directory that has moved. It needs the new way for getcwd(2) and "..".
+Task<void> EchoPlans::visit_target(NameChange change) {
+  if (!knows(change.inode.ino)) co_return;
+  std::vector<CachedName> unknown;
+  Ino at = change.to.directory;
+  for (const ChangedName& name : change.above) {
+    if (knows(at)) break;
+    unknown.push_back({name.directory, name.name, std::exchange(at, name.directory)});
+  }
+  std::ranges::reverse(unknown);
+  for (const CachedName& step : unknown) {
+    const NameIn name{step.directory, step.name};
+    if (!knows(name.directory) || names_.find(at_of(name)) != 0) break;
+    DFS_AWAIT(send(EchoCall::look, change, way_to(name, step.ino)));
+  }
+}
+
 // A directory has one name in the kernel. If that is a third one, the kernel knows of a later move.
 Task<void> EchoPlans::tell_moved(NameChange change) {
   const InodeInfo inode = change.inode;
   DFS_AWAIT(tell_closed(inode.ino));
+  DFS_AWAIT(visit_target(change));
   const std::optional<NameIn> from = place_of(change.at, change);
   const std::optional<NameIn> to = place_of(change.to, change);
   const std::optional<NameIn> has = is_directory(inode) ? reachable_name(inode.ino) : std::nullopt;

@@ -60,6 +60,7 @@ class EchoPlans {
   Task<void> tell_each_name(EchoCall call, NameChange change);
   Task<void> tell_other_names(NameChange change, ChangedName except);
   Task<void> tell_removed(NameChange change);
+  Task<void> visit_target(NameChange change);
   Task<void> tell_moved(NameChange change);
   Task<void> send(EchoCall call, NameChange change, EchoWay way, EchoWay to = {}, Node node = 0);
   Task<void> empty_elsewhere();

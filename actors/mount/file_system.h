@@ -132,6 +132,8 @@ class FileSystem {
   KernelNames& kernel_names() { return kernel_names_; }
   // A program has changed this name, with that log entry or a later one.
   std::function<void(const At&, LogIndex)> on_named;
+  // The kernel gets a name of a directory that it did not have, as of that log entry.
+  std::function<void(const CachedName&, LogIndex)> on_found;
 
   bool is_open(Ino ino) const { return files_.contains(ino); }
   size_t open_files() const { return files_.size(); }

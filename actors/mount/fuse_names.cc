@@ -38,6 +38,26 @@ double seconds_of(Duration time) {
   return std::chrono::duration<double>(time).count();
 }
 
+// Without attributes, the kernel asks the mount before a program enters a directory.
+Duration attributes_last(const FuseCall& call, const InodeView& view) {
+  const std::optional<ChangeFollower>& follower = call.device.follower;
+  return follower && follower->is_early(view.info.ino) ? Duration::zero() : view.lasts;
+}
+
+// Other calls that ask for attributes may hold a lock that an echo needs.
+Task<void> enter_after_echoes(FuseCall call, SystemCall if_unknown) {
+  const auto pid = static_cast<uint32_t>(fuse_req_ctx(call.request)->pid);
+  SystemCall behind = DFS_AWAIT(call.device.call_of(pid, {}));
+  if (behind == SystemCall::unknown) behind = if_unknown;
+  if (behind != SystemCall::chdir && behind != SystemCall::fchdir) co_return;
+  DFS_AWAIT(call.device.follower->await_echoes_above(call.ino));
+}
+
+bool is_before_echoes(const FuseCall& call) {
+  return call.device.follower && call.system.kernel_names().is_directory(call.ino) &&
+         call.device.follower->is_within_early(call.ino);
+}
+
 // After chdir(2) or an open, a program would go on to change things in that directory.
 Task<void> offer_last_answer(FuseCall call, std::string name) {
   const auto pid = static_cast<uint32_t>(fuse_req_ctx(call.request)->pid);
@@ -113,8 +133,10 @@ Answered get_attributes(FuseCall call, fuse_file_info* file) {
     const std::optional<InodeView> last = call.system.last_attributes(call.ino);
     return last && call.answer_attributes(*last).ok();
   });
+  const bool for_read = file != nullptr;
+  if (is_before_echoes(call)) DFS_AWAIT(enter_after_echoes(call, SystemCall::other));
   DFS_AWAIT_VALUE(const InodeView view,
-                  call.system.settled_attributes(call.who(), call.node, file != nullptr));
+                  call.system.settled_attributes(call.who(), call.node, for_read));
   co_return call.answer_attributes(view);
 }
 
@@ -159,6 +181,7 @@ Answered set_attributes(FuseCall call, struct stat* wanted, int fields, fuse_fil
 }
 
 Answered check_access(FuseCall call, int rights) {
+  if (is_before_echoes(call)) DFS_AWAIT(enter_after_echoes(call, SystemCall::chdir));
   const auto allowed = DFS_AWAIT(call.system.check_access(call.who(), call.ino, rights & 7));
   co_return call.answer(allowed);
 }
@@ -321,7 +344,7 @@ struct stat FuseCall::stat_of(const InodeInfo& info) const {
 fuse_entry_param FuseCall::entry_of(const InodeView& view) const {
   struct stat attributes = stat_of(view.info);
   attributes.st_ino = view.node;  // so tail -F notices a new generation
-  return {device.id_of(view.node), 0, attributes, seconds_of(view.lasts),
+  return {device.id_of(view.node), 0, attributes, seconds_of(attributes_last(*this, view)),
           seconds_of(view.name_lasts)};
 }
 
@@ -334,11 +357,12 @@ Result<void> FuseCall::answer_entry(const Result<InodeView>& view) const {
 Result<void> FuseCall::answer_attributes(const InodeView& view) const {
   struct stat attributes = stat_of(view.info);
   attributes.st_ino = node;
+  const Duration lasts = attributes_last(*this, view);
   if (is_statx) {
-    const StatxAnswer answer = statx_answer(attributes, view.info.created_ms, view.lasts);
+    const StatxAnswer answer = statx_answer(attributes, view.info.created_ms, lasts);
     return sent(fuse_reply_buf(request, reinterpret_cast<const char*>(&answer), sizeof answer));
   }
-  return sent(fuse_reply_attr(request, &attributes, seconds_of(view.lasts)));
+  return sent(fuse_reply_attr(request, &attributes, seconds_of(lasts)));
 }
 
 Result<void> FuseCall::answer_room(const RoomReply& room) const {

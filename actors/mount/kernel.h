@@ -43,7 +43,9 @@ enum class SystemCall : uint8_t {
   seeks_version,  // stat(2) of a name in .snapshots/.by-time of the directory in question
   close,
   by_path,  // chmod(2), stat(2) and their relatives, but not fchmod(2) or fstat(2)
-  chown,    // by path too
+  chdir,    // by path too
+  fchdir,
+  chown,  // by path too
   fchown,
   fstatfs,
   rename,

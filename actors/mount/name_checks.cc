@@ -23,7 +23,7 @@ std::vector<CachedName> refused_of(const std::vector<CachedName>& sent, const Er
 bool is_repeated(SystemCall call, const Subjects& subjects) {
   if (!subjects.maybe_by_descriptor) return call != SystemCall::not_repeated;
   if (call == SystemCall::unknown) return !subjects.likely_open;
-  return call == SystemCall::by_path || call == SystemCall::chown;
+  return call == SystemCall::by_path || call == SystemCall::chdir || call == SystemCall::chown;
 }
 
 }  // namespace

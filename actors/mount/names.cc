@@ -20,6 +20,10 @@ InodeView FileSystem::with_name(InodeView view, Ino directory, const std::string
       long_caches_.lend(directory, name, view.info)) {
     view.lasts = LongCaches::kLasts;
   }
+  if (on_found && view.info.type == FileType::directory &&
+      kernel_names_.find({directory, "/" + name}) != view.info.ino) {
+    on_found({directory, name, view.info.ino}, common_.attributes.find(view.info.ino)->as_of.index);
+  }
   view.name_lasts = kernel_names_.add(directory, name, view.info, view.lasts);
   note_size(view);
   if (const FilePointer file = find_file(view.info.ino);

@@ -95,6 +95,11 @@ SystemCall kind_of(long number, const Arguments& arguments) {
       return SystemCall::chown;
     case SYS_fchown:
       return SystemCall::fchown;
+    case SYS_chdir:
+    case SYS_chroot:
+      return SystemCall::chdir;
+    case SYS_fchdir:
+      return SystemCall::fchdir;
 #ifdef SYS_chmod
     case SYS_access:
     case SYS_chmod:
@@ -103,8 +108,6 @@ SystemCall kind_of(long number, const Arguments& arguments) {
     case SYS_utime:
     case SYS_utimes:
 #endif
-    case SYS_chdir:
-    case SYS_chroot:
     case SYS_faccessat:
     case SYS_faccessat2:
     case SYS_fchmodat:

@@ -29,7 +29,10 @@ struct NameChange {
   InodeInfo replaced = {};  // by a move; number 0: none
   bool recursive = false;   // a removed directory was not empty
   bool unfinished = false;  // its writer still had the file open
-  DFS_FIELDS(index, deed, at, inode, to, replaced, recursive, unfinished)
+  // Of a directory that has moved: the name of `to.directory`, that of its directory, and so on.
+  // It ends before the first name that the asker could not list.
+  std::vector<ChangedName> above = {};
+  DFS_FIELDS(index, deed, at, inode, to, replaced, recursive, unfinished, above)
 };
 
 // The changes in their order. All those of a log entry are in one page.

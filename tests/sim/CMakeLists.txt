@@ -99,6 +99,7 @@ dfs_library(dfs_everything_simulation
   everything/mount_door.cc
   everything/operator.cc
   everything/persons_drill.cc
+  everything/name_watch.cc
   everything/place_watch.cc
   everything/rebuild_drill.cc
   everything/s3_door.cc

@@ -26,9 +26,12 @@ class Listener:
         heard, end = [], time.monotonic() + 60
         while last not in heard:
             check(time.monotonic() < end, f"no {last}, only {heard}")
-            heard += [f"{each.kind} {self._labels[each.watch]}/{each.name}".rstrip("/")
-                      for each in self._inotify.read(1)]
+            heard += self.so_far(1)
         return heard
+
+    def so_far(self, seconds=0):
+        return [f"{each.kind} {self._labels[each.watch]}/{each.name}".rstrip("/")
+                for each in self._inotify.read(seconds)]
 
     def of(self, cluster, directory, label):
         """All events of the changes so far."""
@@ -137,6 +140,53 @@ def a_late_echo_leaves_alone_what_programs_use_already(t):
     check({"CREATE d/point", "CREATE d/file", "MODIFY d/log"} <= set(heard), heard)
     check_equal([each for each in heard if "again" in each][-1], "CREATE d/again", heard)
     here.run("test -f d/point/inside; umount d/point; touch d/again/lives")
+
+
+@test
+def a_program_enters_a_new_directory_only_after_its_echo(t):
+    cluster, of_one_user, there = watching(t)
+    of_all_users = Mount(cluster, "notify", "attributes-last=1h", "allow_other")
+    for number, here in enumerate(3 * [of_one_user, of_all_users]):
+        listener = Listener(t, d=here / "d")
+        listener.of(cluster, "/d", "d")
+        os.makedirs(there / f"d/made-{number}/below")
+        os.stat(here / f"d/made-{number}")
+        here.run(f"cd d/made-{number}/below")
+        check_equal(listener.so_far(), [f"CREATE d/made-{number}"], "the events before chdir ends")
+
+
+@test
+def a_working_directory_keeps_its_path_when_it_moves_out_of_sight(t):
+    cluster, here, there = watching(t)
+    there.run("mkdir -p d/work far/and/away; echo beside > far/and/away/file")
+    listener = Listener(t, d=here / "d")
+    listener.of(cluster, "/d", "d")
+    moved = t.path("moved")
+    program = here.begin(f"cd d/work; touch ../entered; until test -e {moved}; do sleep 0.1; done;"
+                         " /bin/pwd -P; cat ../file")
+    listener.until("CLOSE_WRITE d/entered")
+    there.run("mv d/work far/and/away/done")
+    check("MOVED_FROM d/work" in listener.of(cluster, "/d", "d"), "the event")
+    write_bytes(moved, b"")
+    check_equal(program.finish().out.split(), [here / "far/and/away/done", "beside"], "the place")
+
+
+@test
+def a_name_opens_during_the_echo_of_a_rename_over_it(t):
+    cluster, here, there = watching(t)
+    there.run("echo 0 > d/saved")
+    listener = Listener(t, d=here / "d")
+    for number in range(1, 31):
+        write_bytes(there / "d/next", b"%d" % number)
+        listener.until("CLOSE_WRITE d/next")
+        if number % 2:
+            read_bytes(here / "d/next")
+        with opened(here / "d/saved"):
+            os.rename(there / "d/next", there / "d/saved")
+            end = time.monotonic() + 60
+            while "MOVED_TO d/saved" not in listener.so_far():
+                check(time.monotonic() < end, "no event")
+                check_equal(read_bytes(here / "d/saved"), b"%d" % number, "the content")
 
 
 @test

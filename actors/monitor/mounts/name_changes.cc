@@ -14,6 +14,7 @@ namespace dfs {
 namespace {
 
 constexpr uint32_t kEventsOfNamePage = 200;
+constexpr size_t kNamesAboveMax = 64;
 
 using EventFields = std::map<std::string, std::string>;
 
@@ -253,7 +254,23 @@ class EntryChanges {
     const Spot freed{to.parent, to.name, {}, to.is_told, to.shows_attributes};
     DFS_CHECK(push(NameDeed::moved, freed, other));
     DFS_CHECK(push(NameDeed::moved, from, moved, to));
-    return push(NameDeed::moved, {}, other, from);
+    DFS_CHECK(add_names_above(moved, to, fields.at("to"), top));
+    DFS_CHECK(push(NameDeed::moved, {}, other, from));
+    return add_names_above(other, from, fields.at("from"), top);
+  }
+
+  // To the move that was pushed last.
+  Result<void> add_names_above(const EntryRow& moved, const Spot& to, std::string path,
+                               const std::string& top) {
+    if (moved.ino == 0 || moved.type != FileType::directory || !to.is_told) return {};
+    std::vector<ChangedName>& above = changes.back().above;
+    while (above.size() < kNamesAboveMax && path.rfind('/') != 0) {
+      path.resize(path.rfind('/'));
+      DFS_VALUE(const Spot spot, find_spot(path, top));
+      if (!spot.is_told) break;
+      above.push_back(spot.told());
+    }
+    return {};
   }
 
   PastRows before_;

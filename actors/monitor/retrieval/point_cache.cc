@@ -16,6 +16,7 @@ Error no_such_point(const PointChoice& choice) {
 
 Error about_point(const VaultPoint& point, Error error) {
   if (!vault::is_bad_key(error.code) && error.code != Code::conflict) return error;
+  if (error.code == Code::corrupt) error.text += ", or this cluster lacks its sealing key";
   return {Code::corrupt,
           point_text(point) + " does not load: " + error.text + "; choose another one with --at"};
 }

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include <random>
+#include <ranges>
 
 #include "tests/actors/mount/mounted_machine.h"
 
@@ -140,6 +141,24 @@ TEST_SUITE("mount") {
     m.since = begun;
     m.who->below = "/open";
     CHECK(m.told() == NameTexts{"a", ">e"});
+  }
+
+  TEST_CASE("name changes: a moved directory has the names above it that a user could list") {
+    FollowedMachine m;
+    for (const char* path : {"/work", "/passable/home/done/old"})
+      REQUIRE(m.make_dir(path, true).ok());
+    REQUIRE(m.give("/passable", 0711, 0) == Code::ok);
+    const LogIndex begun = m.index;
+    REQUIRE(m.rename("/work", "/passable/home/done/old/work") == Code::ok);
+    const auto above = [&] {
+      m.since = begun;
+      const std::vector<NameChange> all = m.changes();
+      return all.at(0).above | std::views::transform(&ChangedName::name) |
+             std::ranges::to<NameTexts>();
+    };
+    CHECK(above() == NameTexts{"old", "done", "home", "passable"});
+    m.act_as(1001);
+    CHECK(above() == NameTexts{"old", "done"});
   }
 
   TEST_CASE("name changes: they expire with the history") {

@@ -11,6 +11,7 @@
 #include "tests/sim/everything/exile.h"
 #include "tests/sim/everything/folder_drill.h"
 #include "tests/sim/everything/health_drill.h"
+#include "tests/sim/everything/name_watch.h"
 #include "tests/sim/everything/persons_drill.h"
 #include "tests/sim/everything/place_watch.h"
 #include "tests/sim/everything/rebuild_drill.h"
@@ -43,6 +44,7 @@ struct Era {
         copies(stage.world, stage.cluster, stage.findings),
         safety(stage, copies, head),
         places(stage, copies, head),
+        names(stage, copies, head),
         nemesis(stage.world, stage.cluster, copies, stage.options, stage.world.random().fork(),
                 [](Process&) {}) {
     copies.begin_from(head);
@@ -51,6 +53,7 @@ struct Era {
   CopiesChecker copies;
   SafetyWatch safety;
   PlaceWatch places;
+  NameWatch names;
   Nemesis nemesis;
 };
 
