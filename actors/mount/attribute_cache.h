@@ -17,6 +17,9 @@ struct AsOf {
   Instant asked;
 };
 
+// An answer of then has expired. The clock may begin at the start of the machine.
+inline constexpr Instant kLongAgo = Instant() - std::chrono::years(10);
+
 inline AsOf as_of(const Freshness& freshness, Instant asked) {
   return {freshness.applied, asked - std::chrono::milliseconds(freshness.stale_ms)};
 }

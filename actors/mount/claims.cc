@@ -132,7 +132,7 @@ bool Claims::deserves_retry(uint32_t pid, Caller& as, Error& error) {
   }
   const Ino ino = number_in(error, "ino");
   KnownInode* const known = common_.attributes.find(ino);
-  if (known != nullptr) known->as_of.asked = Instant();
+  if (known != nullptr) known->as_of.asked = kLongAgo;
   common_.kernel.drop_attributes(known != nullptr && known->kept.node != 0 ? known->kept.node
                                                                            : ino);
   if (error.cause.contains("names")) {

@@ -199,7 +199,11 @@ Task<Result<InodeView>> FileSystem::attributes(Who who, Node node) {
       co_return checked.error();
     }
   }
-  Result<InodeView> view = DFS_AWAIT(present_attributes(std::move(who), ino));
+  Result<InodeView> view = DFS_AWAIT(present_attributes(who, ino));
+  // The kernel repeats the call only once. So this ESTALE must end the other outdated names too.
+  if (!view && is_stale(view.error()) && kernel_names_.is_cached(ino)) {
+    (void)DFS_AWAIT(ask_by_path(who, {ino}, LookUp{{ino}, who.as}));
+  }
   if (!view) co_return view;
   if (may_last_long(*view) && long_caches_.is_lent(view->info)) view->lasts = LongCaches::kLasts;
   note_size(*view);

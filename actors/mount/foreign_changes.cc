@@ -17,7 +17,7 @@ void FileSystem::outdate(Ino ino, LogIndex changed) {
   listings_.forget();
   KnownInode* const known = common_.attributes.find(ino);
   if (known == nullptr || known->as_of.index >= changed) return;
-  known->as_of.asked = Instant();
+  known->as_of.asked = kLongAgo;
   common_.kernel.drop_attributes(view_of(*known).node);
 }
 
@@ -26,7 +26,7 @@ Task<void> FileSystem::hear_of(InodeInfo info, LogIndex index) {
   const KnownInode* const known = common_.attributes.find(info.ino);
   const bool is_news = known == nullptr || known->as_of.index < index;
   if (is_news && !common_.heads.queue.touches(info.ino) && !common_.heads.covered(info.ino)) {
-    learn(info, {index, Instant()});
+    learn(info, {index, kLongAgo});
   }
   const FilePointer file = find_file(info.ino);
   if (file) DFS_AWAIT(common_.wait_at_most(kPagesWait, settle_file(file)));

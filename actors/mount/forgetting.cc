@@ -11,7 +11,7 @@ void FileSystem::note_loss(Ino ino, bool spoils) {
   KnownInode* const known = common_.attributes.find(ino);
   if (known == nullptr) return;
   known->kept.version = 0;
-  known->as_of.asked = Instant();
+  known->as_of.asked = kLongAgo;
   known->info.links = std::max<uint64_t>(known->info.links, 1);
   common_.kernel.drop_attributes(known->kept.node != 0 ? known->kept.node : ino);
 }

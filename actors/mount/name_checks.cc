@@ -43,7 +43,7 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge(uint32_t pid, Subjects s
                                                         std::vector<CachedName> sent, Error error) {
   const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
   if (!is_repeated(call, subjects)) co_return std::vector<CachedName>();
-  co_return DFS_AWAIT(refuse(pid, subjects, refused_of(sent, error)));
+  co_return DFS_AWAIT(refuse(pid, call, subjects, refused_of(sent, error)));
 }
 
 Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, Ino subject,
@@ -76,10 +76,11 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, In
   }
   // After any error the kernel drops a name that it had, and asks again. Only that error counts.
   if (known) co_return posix_error(ESTALE);
-  co_return DFS_AWAIT(refuse(pid, {subject}, outdated));
+  co_return DFS_AWAIT(refuse(pid, call, {subject}, outdated));
 }
 
-Task<Result<std::vector<CachedName>>> NameChecks::refuse(uint32_t pid, Subjects subjects,
+Task<Result<std::vector<CachedName>>> NameChecks::refuse(uint32_t pid, SystemCall call,
+                                                         Subjects subjects,
                                                          std::vector<CachedName> outdated) {
   // This mount itself may have changed a name while the request was on its way.
   std::vector<CachedName> way = way_of(pid, subjects);
@@ -96,14 +97,23 @@ Task<Result<std::vector<CachedName>>> NameChecks::refuse(uint32_t pid, Subjects 
   // These notes belong to the answer. A successor that repeats the first try must check the names.
   for (const CachedName& name : outdated) names_.spare(pid, name);
   if (trying_again_.size() == kTryingAgainMax) trying_again_.clear();
-  trying_again_[pid] = common_.bus.now();
+  trying_again_[pid] = {common_.bus.now(), call};
   co_return posix_error(ESTALE);
+}
+
+Task<bool> NameChecks::surely_tries_again(uint32_t pid) {
+  const auto refused = trying_again_.find(pid);
+  if (refused == trying_again_.end()) co_return false;
+  if (refused->second.call == SystemCall::rename) co_return true;
+  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
+  if (call == SystemCall::rename) call_ended(pid);
+  co_return tries_again(pid);
 }
 
 void NameChecks::looked_up(uint32_t pid, const CachedName& name) {
   const auto refused = trying_again_.find(pid);
   if (refused == trying_again_.end()) return;
-  if (common_.bus.now() - refused->second > KernelNames::kLateCalls) return call_ended(pid);
+  if (common_.bus.now() - refused->second.when > KernelNames::kLateCalls) return call_ended(pid);
   for (const CachedName& alias : names_.aliases_of(name)) {
     names_.spare(pid, alias);
     if (names_.must_expire(alias)) common_.background.spawn(expire(alias));

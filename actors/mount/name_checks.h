@@ -45,6 +45,8 @@ class NameChecks {
   // The thread has found a directory under this name. The kernel may have it under another one.
   Task<void> make_way_for(uint32_t pid, CachedName name);
   bool tries_again(uint32_t pid) const { return trying_again_.contains(pid); }
+  // The same, but it notices a rename after a second try that ended without a request.
+  Task<bool> surely_tries_again(uint32_t pid);
   void call_ended(uint32_t pid) { trying_again_.erase(pid); }
   // A removal or a rename with this name fails with ENOENT.
   void note_missing(const At& at);
@@ -52,13 +54,17 @@ class NameChecks {
   Task<void> expire_names_of(Ino ino);
 
  private:
-  Task<Result<std::vector<CachedName>>> refuse(uint32_t pid, Subjects subjects,
+  Task<Result<std::vector<CachedName>>> refuse(uint32_t pid, SystemCall call, Subjects subjects,
                                                std::vector<CachedName> outdated);
   Task<void> expire(CachedName name);
 
   MountCommon& common_;
   KernelNames& names_;
-  std::map<uint32_t, Instant> trying_again_;  // threads, since their ESTALE
+  struct Refusal {
+    Instant when;
+    SystemCall call = SystemCall::unknown;
+  };
+  std::map<uint32_t, Refusal> trying_again_;  // threads, since their ESTALE
 };
 
 }  // namespace dfs::mount

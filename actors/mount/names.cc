@@ -38,7 +38,7 @@ Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string
   Ino subject = directory;
   request.as.cached = checks_.way_of(who.pid, {directory});
   claims_.add_to(request);
-  for (bool checks_aliases = !checks_.tries_again(who.pid);;) {
+  for (bool checks_aliases = true;;) {
     Result<StatReply> reply = DFS_AWAIT(common_.heads.ask(request));
     if (!reply && claims_.deserves_retry(who.pid, request.as, reply.error())) continue;
     // The kernel skips a rename between two names of one file. So the other name must be right.
@@ -46,6 +46,8 @@ Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string
         kernel_names_.has_cached_alias({directory, name, reply->info.ino}) &&
         reply->info.type == FileType::file) {
       checks_aliases = false;
+      const bool has_passed_all = DFS_AWAIT(checks_.surely_tries_again(who.pid));
+      if (has_passed_all) co_return reply;
       subject = reply->info.ino;
       request.as.cached = checks_.way_of(who.pid, {subject});
       continue;

@@ -172,21 +172,23 @@ def a_working_directory_keeps_its_path_when_it_moves_out_of_sight(t):
 
 
 @test
-def a_name_opens_during_the_echo_of_a_rename_over_it(t):
-    cluster, here, there = watching(t)
-    there.run("echo 0 > d/saved")
+def a_name_opens_when_the_kernel_has_a_removed_file_and_another_old_name(t):
+    cluster, here, there = watching(t, "allow_other", "leases=off")
     listener = Listener(t, d=here / "d")
-    for number in range(1, 31):
-        write_bytes(there / "d/next", b"%d" % number)
-        listener.until("CLOSE_WRITE d/next")
-        if number % 2:
-            read_bytes(here / "d/next")
-        with opened(here / "d/saved"):
-            os.rename(there / "d/next", there / "d/saved")
-            end = time.monotonic() + 60
-            while "MOVED_TO d/saved" not in listener.so_far():
-                check(time.monotonic() < end, "no event")
-                check_equal(read_bytes(here / "d/saved"), b"%d" % number, "the content")
+    for number, change in enumerate(("mv w/next w/saved", "mv w/next w/saved; mv w moved")):
+        there.run(f"mkdir -p {number}/w; cd {number}/w; echo old > saved; echo new > next")
+        listener.of(cluster, "/d", "d")
+        directory = os.open(here / f"{number}/w", os.O_PATH)
+        for name in ("saved", "next")[:2 - number]:
+            os.stat(name, dir_fd=directory)
+        there.run(f"chmod 600 {number}/w/saved")  # the kernel keeps the name without attributes
+        listener.of(cluster, "/d", "d")
+        os.getxattr(here.directory, "system.zdfs.drain")  # the echoes pause
+        there.run(f"cd {number}; {change}")
+        file = os.open("saved", os.O_RDONLY, dir_fd=directory)
+        check_equal(os.read(file, 9), b"new\n", change)
+        os.close(file)
+        os.close(directory)
 
 
 @test

@@ -69,6 +69,19 @@ def fsync_of_a_directory_reports_the_lost_write_of_a_closed_file_with_write_back
 
 
 @test
+def a_rename_after_the_second_try_of_a_stat_takes_the_present_file(t):
+    cluster = small_cluster(t)
+    here, there = Mount(cluster, "attributes-last=1h", "leases=off"), Mount(cluster)
+    there.run("mkdir d; echo old > next; echo x > d/f")
+    for name in "d", "next":
+        os.stat(here / name)
+    there.run("mv d moved; mkdir d; echo y > d/f; mv next saved; echo new > next")
+    os.stat(here / "d/f")
+    os.rename(here / "next", here / "saved")
+    check_equal(cluster.get_bytes("/saved"), b"new\n", "the target")
+
+
+@test
 def appends_by_a_flag_of_two_machines_all_arrive(t):
     one, other = two_mounts(t)
     lines = [f"line {number}\n".encode() for number in range(20)]
