@@ -10,7 +10,7 @@
 #include "actors/client/operations/following.h"
 #include "actors/client/operations/locate.h"
 #include "actors/client/recovery/former_check.h"
-#include "actors/client/transfers/node_health.h"
+#include "actors/client/transfers/patient_call.h"
 #include "actors/client/trees/tree_walk.h"
 #include "messages/blocks.h"
 #include "messages/reasons.h"
@@ -355,10 +355,8 @@ class Fsck {
     ListBlocks request;
     bool told = node.state == NodeState::up;
     while (told && !error_) {
-      CallOptions options;
-      options.deadline = kNodeDeadline;
-      const Result<Answer<ListBlocks>> page = DFS_AWAIT(calls_.call<ListBlocks>(
-          node.endpoint, storage_address(node.node), request, std::move(options)));
+      const Result<Answer<ListBlocks>> page = DFS_AWAIT(
+          call_patiently(&bus_, &calls_, node.node, node.endpoint, request, kNodeDeadline));
       told = page.ok();
       if (!page) break;
       const ListBlocksReply& blocks = page->message;

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "actors/client/deep_paths.h"
-#include "actors/client/transfers/node_health.h"
+#include "actors/client/transfers/patient_call.h"
 #include "actors/client/transfers/remote_object.h"
 #include "messages/blocks.h"
 #include "messages/encoding/crc32c.h"
@@ -36,7 +36,7 @@ struct Inquiries {
 };
 
 // The header of one shard has the checksums of the block and of all its shards.
-Task<void> read_headers(Calls* calls, const Inquiry* inquiry, Inquiries* all) {
+Task<void> read_headers(Bus* bus, Calls* calls, const Inquiry* inquiry, Inquiries* all) {
   std::vector<BlockName> names;
   for (const auto& [place, block] : inquiry->blocks) {
     if (inquiry->telling.contains(block.group))
@@ -47,11 +47,8 @@ Task<void> read_headers(Calls* calls, const Inquiry* inquiry, Inquiries* all) {
     ReadHints request{.blocks = {}, .frames = true};
     request.blocks.assign(first, names.end());
     names.erase(first, names.end());
-    CallOptions options;
-    options.deadline = kSurveyDeadline;
-    const Result<Answer<ReadHints>> answer = DFS_AWAIT(
-        calls->call<ReadHints>(inquiry->member.endpoint, storage_address(inquiry->member.node),
-                               request, std::move(options)));
+    const Result<Answer<ReadHints>> answer = DFS_AWAIT(call_patiently(
+        bus, calls, inquiry->member.node, inquiry->member.endpoint, request, kSurveyDeadline));
     if (!answer) break;
     for (const HintView& hint : answer->message.hints) {
       if (hint.shard.code.is_set() && hint.shard.invalid() == nullptr)
@@ -60,18 +57,15 @@ Task<void> read_headers(Calls* calls, const Inquiry* inquiry, Inquiries* all) {
   }
 }
 
-Task<void> inquire(Calls* calls, ObjectId object, Inquiry* inquiry, Inquiries* all) {
+Task<void> inquire(Bus* bus, Calls* calls, ObjectId object, Inquiry* inquiry, Inquiries* all) {
   inquiry->answered = inquiry->member.up;
   for (const GroupId group : inquiry->groups) {
     ListBlocks request;
     request.object = object;
     request.group = group;
     while (inquiry->answered) {
-      CallOptions options;
-      options.deadline = kSurveyDeadline;
-      const Result<Answer<ListBlocks>> answer = DFS_AWAIT(
-          calls->call<ListBlocks>(inquiry->member.endpoint, storage_address(inquiry->member.node),
-                                  request, std::move(options)));
+      const Result<Answer<ListBlocks>> answer = DFS_AWAIT(call_patiently(
+          bus, calls, inquiry->member.node, inquiry->member.endpoint, request, kSurveyDeadline));
       inquiry->answered = answer.ok();
       if (!answer) break;
       for (const BlockView& block : answer->message.blocks) {
@@ -84,7 +78,7 @@ Task<void> inquire(Calls* calls, ObjectId object, Inquiry* inquiry, Inquiries* a
       request.after_group = last.group;
     }
   }
-  if (inquiry->answered) DFS_AWAIT(read_headers(calls, inquiry, all));
+  if (inquiry->answered) DFS_AWAIT(read_headers(bus, calls, inquiry, all));
   --all->open;
   all->step.notify();
 }
@@ -352,7 +346,7 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
     TaskScope scope;
     inquiries.open = inquiries.nodes.size();
     for (auto& [node, inquiry] : inquiries.nodes) {
-      scope.spawn(inquire(calls, opened.layout.object, &inquiry, &inquiries));
+      scope.spawn(inquire(bus, calls, opened.layout.object, &inquiry, &inquiries));
     }
     while (inquiries.open > 0) DFS_AWAIT(inquiries.step.wait());
     // Not on the stack of the flow that is about to be destroyed.

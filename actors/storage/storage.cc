@@ -432,8 +432,9 @@ struct Storage::State {
     }
     if (archive.is_held() && is_about_blocks(envelope.header.type) &&
         (envelope.header.type != Type::ReadBlock || envelope.header.from != own_head())) {
-      return refuse(envelope,
-                    {Code::unavailable, "a head rescues files from this node; ask another"});
+      return refuse(
+          envelope,
+          {Code::unavailable, "a head rescues files from this node; ask another", {}, 250});
     }
     if (!is_for_anybody(envelope.header.type) && !archive.shows_secret(envelope)) {
       if (is_reply(envelope.header.type)) return;  // a late one is no attempt to get in

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/bus.h"
 #include "messages/cluster/archive.h"
@@ -29,19 +30,26 @@ class TimelineGuard {
     }
     if (own.has_outgrown(heard)) return false;
     if (heard.has_outgrown(own)) {
-      held_until_ = std::max(held_until_, voter_until_);
+      // The head that ends a rebuild or a restore was an only voter itself.
+      const Instant of_last = heard.reign == last_reign_ ? Instant::min() : last_until_;
+      held_until_ = std::max({held_until_, voter_until_, of_last});
     } else if (heard.only_voter != 0) {
-      voter_until_ = now + kVoterSilent;
+      if (std::exchange(last_reign_, heard.reign) != heard.reign) {
+        voter_until_ = std::max(voter_until_, last_until_);
+      }
+      last_until_ = now + kVoterSilent;
     }
     return !holds(now);
   }
 
   // The node serves only the rescue. It sends no heartbeat, and deletes nothing by itself.
   bool holds(Instant now) const { return now < held_until_; }
-  void release() { held_until_ = voter_until_ = Instant::min(); }
+  void release() { held_until_ = voter_until_ = last_until_ = Instant::min(); }
 
  private:
-  Instant voter_until_ = Instant::min();
+  uint64_t last_reign_ = 0;  // of the only voter that was heard last
+  Instant last_until_ = Instant::min();
+  Instant voter_until_ = Instant::min();  // for all others
   Instant held_until_ = Instant::min();
 };
 

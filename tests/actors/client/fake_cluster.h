@@ -33,6 +33,7 @@ class FakeCluster {
   enum class Health { alive, frozen, dead };
   struct Node {
     Health health = Health::alive;
+    Instant lists_from = Instant::min();  // until then it says "try again"
     Duration latency = milliseconds(2);
     bool flips_bits = false;  // sends other bytes than it promises
     std::map<std::tuple<ObjectId, uint32_t, GroupId>, std::string> blocks;
@@ -264,6 +265,8 @@ class FakeCluster {
     }
 
     void on(const Envelope&, const ListBlocks& list) {
+      if (cluster.bus.now() < node().lists_from)
+        return refuse({Code::unavailable, "held", {}, 250});
       ListBlocksReply reply;
       const std::tuple after(list.after_object, list.after_index, list.after_group);
       for (const auto& [key, bytes] : node().blocks) {

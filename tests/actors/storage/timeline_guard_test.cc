@@ -22,6 +22,14 @@ TEST_CASE("timeline guard: a node of an only voter keeps out of a later cluster 
     CHECK(guard.holds(begin + 1s));
     CHECK(guard.admits(later, alone, begin + TimelineGuard::kVoterSilent));
   }
+  SUBCASE("and not for the head that has rebuilt the cluster") {
+    HeadsMark rebuilder = alone;
+    rebuilder.reign = 7;
+    CHECK(guard.admits(rebuilder, alone, begin + 2s));
+    rebuilder.incarnation = 1;
+    CHECK_FALSE(guard.admits(rebuilder, alone, begin + 2s));
+    CHECK(guard.admits(rebuilder, alone, begin + TimelineGuard::kVoterSilent));
+  }
   SUBCASE("until its rescue is silent, or has ended") {
     CHECK_FALSE(guard.admits(rescue, alone, begin));
     CHECK_FALSE(guard.admits(later, alone, begin + TimelineGuard::kRescuerSilent - 1s));

@@ -85,6 +85,15 @@ TEST_SUITE("client") {
     CHECK(again->checksum_right);
   }
 
+  TEST_CASE("a node that asks for a moment is not silent, unless that moment does not end") {
+    FakeCluster cluster(2, 2);
+    REQUIRE(cluster.put(pattern(kMiB)).ok());
+    cluster.nodes[1].lists_from = cluster.bus.now() + seconds(3);
+    CHECK(check(cluster).findings.empty());
+    cluster.nodes[1].lists_from = Instant::max();
+    CHECK(check(cluster).count(FsckFault::silent_node) == 1);
+  }
+
   TEST_CASE("a survey of inline content asks no node") {
     FakeCluster cluster;
     REQUIRE(cluster.put(pattern(100)).ok());
