@@ -1,6 +1,6 @@
 """Knows which pieces of the long layers have not passed on the present sources."""
 from piece import Outcome, Piece
-from record import Record
+from record import Entry, Record
 from sources import Sources
 
 
@@ -9,21 +9,21 @@ class Backlog:
         self._record = record
         self._sources = Sources()  # before the builds
 
-    def verdict(self, piece: Piece) -> str | None:
-        return self._record.verdict(piece.name, self._sources.digest(piece))
+    def _last(self, piece: Piece) -> Entry | None:
+        return self._record.last(piece.name, self._sources.digest(piece))
 
     def digest_of(self, patterns: tuple[str, ...]) -> str:
         return self._sources.digest_of(patterns)
 
     def seconds_of(self, piece: Piece) -> float | None:
         """The processor time of its first run, so that a second run changes no plan."""
-        runs = self._record.runs(piece.name, self._sources.digest(piece))
-        return runs[0].processor_seconds if runs else None
+        last = self._last(piece)
+        return last.processor_seconds if last else None
 
     def due(self, pieces: list[Piece]) -> list[Piece]:
         """The stalest come first: those that never ran, then those that ran longest ago."""
-        return sorted((piece for piece in pieces if self.verdict(piece) != "passed"),
-                      key=lambda piece: self._record.last_run(piece.name))
+        left = [piece for piece in pieces if not ((last := self._last(piece)) and last.has_passed)]
+        return sorted(left, key=lambda piece: self._record.last_run(piece.name))
 
     def note(self, piece: Piece, outcome: Outcome) -> None:
         # After an edit during this call, nothing tells which sources the piece has seen.
@@ -31,10 +31,7 @@ class Backlog:
             self._record.add(piece.name, self._sources.digest(piece), outcome)
 
     def summary(self, pieces: list[Piece]) -> list[str]:
-        lines = []
-        for piece in pieces:
-            runs = self._record.runs(piece.name, self._sources.digest(piece))
-            if any(run.verdict == "failed" for run in runs):
-                word = "flaky" if runs[-1].verdict == "passed" else "failed"
-                lines.append(f"{word} on these sources: {piece.name}")
+        lines = [f"{last.verdict} on these sources: {last.piece}"
+                 for last in map(self._last, pieces)
+                 if last and last.verdict in ("failed", "flaky")]
         return [*lines, f"{len(self.due(pieces))} of {len(pieces)} pieces remain"]

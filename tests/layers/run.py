@@ -140,6 +140,7 @@ class Call:
         # The seeds that have run tell how many more fit into their hours.
         while self._scheduler.has_time() and (pieces := self._due()):
             self._run_recorded(pieces)
+        self._record.shorten()
         return self._report.finish(self._remarks())
 
     def _wanted(self, pieces: list[Piece]) -> list[Piece]:

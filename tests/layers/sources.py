@@ -7,6 +7,7 @@ import fnmatch
 import functools
 import hashlib
 import os
+import re
 
 from piece import Piece
 
@@ -45,7 +46,9 @@ class Sources:
                 continue  # an editor has removed it meanwhile
 
     def digest(self, piece: Piece) -> str:
-        return text_digest(self.digest_of(piece.sources), *piece.command)
+        """It leaves out the seeds, which the name has. So the record can join such pieces."""
+        words = (word for word in piece.command if not re.fullmatch(r"\d+\.\.\d+", word))
+        return text_digest(self.digest_of(piece.sources), *words)[:10]
 
     def digest_of(self, patterns: tuple[str, ...]) -> str:
         if patterns not in self._digests:

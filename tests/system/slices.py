@@ -3,7 +3,7 @@ import json
 import os
 
 from stand_in_tree import DEEP, STAND_INS, Tree
-from support import check, check_equal, read_bytes, test, wait_until, write_bytes
+from support import ROOT, check, check_equal, read_bytes, test, wait_until, write_bytes
 
 SYSTEM = ("--deep", "--only", "deep-system")
 # In a child of the piece's first process.
@@ -15,10 +15,16 @@ def steps_that_remain(tree):
     return {name.split("/")[0] for name in tree.last_lines("--deep", "--list")}
 
 
+def lines_of_record(tree):
+    return [json.loads(line) for line in read_bytes(tree.record).splitlines() if line]
+
+
 def change_entries(tree, **fields):
-    lines = read_bytes(tree.record).decode().strip().splitlines()
-    write_bytes(tree.record,
-                "\n".join(json.dumps(json.loads(line) | fields) for line in lines).encode())
+    lines = lines_of_record(tree)
+    for entry in (entry for line in lines for entry in line[1:]):
+        for name, value in fields.items():
+            entry[{"time": 1, "verdict": 3, "processor_seconds": 4}[name]] = value
+    write_bytes(tree.record, "\n".join(map(json.dumps, lines)).encode())
 
 
 @test
@@ -33,7 +39,7 @@ def a_killed_layer_goes_on_and_repeats_only_the_killed_pieces(t):
             run.end()  # with SIGKILL
         wait_until(lambda: os.path.exists(f"{tree.root}/build/ended-{name}"), "it cleans up")
         tree.write({f"build/{name}": ""})
-        write_bytes(tree.record, read_bytes(tree.record) + b'\n{"time": 1, "pie')
+        write_bytes(tree.record, read_bytes(tree.record) + b'\n["deep-system/vault",["vault",1,')
     check_equal(tree.last_lines("--deep")[0], "0 of 126 pieces remain", "the third call")
     check_equal(tree.take("begun"), sorted([*DEEP, "mounts", "vault"]), "the runs of tests")
     check_equal(tree.last_lines("--deep"),
@@ -168,6 +174,25 @@ def the_seeds_of_a_release_fill_their_hours_and_are_new_after_a_change_of_the_co
     tree.write({"actors/vault/a.cc": ""})
     [other] = tree.last_lines(*seeds, "--list")
     check(other != first, f"both versions of the code have {first}")
+
+
+@test
+def the_record_keeps_one_entry_for_a_piece_and_joins_seeds(t):
+    tree = Tree(t)
+    for change in "ab":
+        tree.write({"broker/a.cc": change})
+        tree.last_lines(*SYSTEM)
+    check_equal([entry[0] for line in lines_of_record(tree) for entry in line[1:]], DEEP, "entries")
+    os.remove(tree.record)
+    seeds = ("--release", "--only", "full-asan-seeds/vault")
+    tree.write({"build/asan/bin/dfs_sim":
+                'case "$*" in *" 7..8 "*) exit 1; esac; echo 2 passed, 0 failed'})
+    tree.last_lines(*seeds, wanted=1)
+    check_equal([(entry[0], entry[3]) for entry in lines_of_record(tree)[0][1:]],
+                [("vault-1..6", "passed"), ("vault-7..8", "failed"), ("vault-9..20", "passed")],
+                "the ranges")
+    check_equal(tree.last_lines(*seeds, "--list"), ["full-asan-seeds/vault-7..8"], "what remains")
+    check(os.path.getsize(f"{ROOT}/.ci/record.jsonl") < 300_000, "the record of the tree is large")
 
 
 @test
