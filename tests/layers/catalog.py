@@ -2,6 +2,7 @@
 import dataclasses
 import itertools
 import platform
+import random
 import statistics
 from pathlib import Path
 from typing import Iterable, Iterator
@@ -15,6 +16,7 @@ KINDS = ("everything vault codes archive mounts buckets cluster foresight locks 
          "servers").split()
 SEEDS_IN_A_PIECE = 50
 SEED_HOURS = 2  # of one processor, for all kinds together
+ASAN_MINUTES = 30  # likewise, for the unit tests of tests/sim/
 # With the folders of their first inputs.
 FUZZ_TARGETS = {"decode": ["tests/messages/golden"], "segment": [], "s3_chunks": [],
                 "s3_formats": ["tests/fuzz/s3_formats"], "frames": []}
@@ -122,6 +124,22 @@ def new_seeds(kind: str, backlog: Backlog) -> Iterator[Piece]:
             return
 
 
+def sanitized_simulations(backlog: Backlog) -> Iterator[Piece]:
+    """As many as fit into their minutes. Each change of the code draws others. Some take much
+    longer than the rest, so only a few are planned ahead."""
+    pieces = list(units("full-asan-unit", "asan", 48, "--source-file=*tests/sim/*"))
+    random.Random(backlog.digest_of(CODE)).shuffle(pieces)
+    left, ahead = ASAN_MINUTES * 60.0, 2 * UNITS.slots
+    for piece in pieces:
+        if left <= 0 or ahead == 0:
+            return
+        yield piece
+        if (seconds := backlog.seconds_of(piece)) is None:
+            ahead -= 1
+        else:
+            left -= seconds
+
+
 def system_command(preset: str, file: str, *flags: str) -> tuple[str, ...]:
     return ("tests/system/run.py", "--bin", f"build/{preset}/bin", "--logs", FAILED_LOGS,
             "--file", file, *flags)
@@ -191,7 +209,7 @@ def deep_layer(*, sanitizers: bool) -> Iterator[Piece]:
 
 
 def release_layer(backlog: Backlog) -> Iterator[Piece]:
-    yield from units("full-asan-unit", "asan", 192, env=(SOAK,))
+    yield from sanitized_simulations(backlog)
     yield from units("full-unit", "release", 48, env=(SOAK,))
     every = of_layers("first", "deep", "release")
     for batch in sorted(every, key=is_large, reverse=True):

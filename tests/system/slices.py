@@ -177,6 +177,20 @@ def the_seeds_of_a_release_fill_their_hours_and_are_new_after_a_change_of_the_co
 
 
 @test
+def the_simulations_with_sanitizers_stop_after_their_minutes(t):
+    tree = Tree(t)
+    units = ("--release", "--only", "full-asan-unit")
+    first = tree.last_lines(*units, "--list")
+    tree.last_lines("--release", *(word for name in first for word in ("--only", name)))
+    change_entries(tree, processor_seconds=1)
+    check(tree.last_lines(*units, "--list"), "no further piece after short ones")
+    change_entries(tree, processor_seconds=30 * 60)
+    check_equal(tree.last_lines(*units, "--list"), [], "the pieces after 30 minutes")
+    tree.write({"broker/a.cc": ""})
+    check(set(tree.last_lines(*units, "--list")) != set(first), "other code has the same pieces")
+
+
+@test
 def the_record_keeps_one_entry_for_a_piece_and_joins_seeds(t):
     tree = Tree(t)
     for change in "ab":
