@@ -6,11 +6,16 @@ function(dfs_library name)
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
 endfunction()
 
-# Cold code runs rarely, or mostly waits for other code. A release build optimizes it only a little.
-# At that level GCC cannot tell whether a variable has a value.
-set(DFS_COLD $<$<CONFIG:Release>:-Og> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-# Cold code needs less memory to compile, so a unit joins more of its files.
-set(DFS_COLD_FILES_JOINED 40)
+# Cold code runs rarely, or mostly waits for other code. Only packages optimize it fully.
+# At -Og, GCC cannot tell whether a variable has a value.
+set(DFS_COLD $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+if(DFS_FOR_PACKAGES)
+  set(DFS_COLD_FILES_JOINED ${CMAKE_UNITY_BUILD_BATCH_SIZE})
+else()
+  list(PREPEND DFS_COLD $<$<CONFIG:Release>:-Og>)
+  # Cold code needs less memory to compile, so a unit joins more of its files.
+  set(DFS_COLD_FILES_JOINED 40)
+endif()
 
 # dfs_part(TARGET NAME OPTIONS option… SOURCES start…) compiles some cold sources of a target with
 # further options: those whose paths have one of the starts. CMake never joins sources that have

@@ -9,9 +9,9 @@ COPY deploy/packages.sh deploy/toolchain.sh deploy/
 RUN deploy/packages.sh --kube && deploy/toolchain.sh
 ENV PATH=/root/.cache/zdfs-toolchain/bin:$PATH
 COPY . .
-RUN cmake --preset release && \
-    cmake --build --preset release --target dfsd dfsctl mount.zdfs zdfs-kube && \
-    cpack --config build/release/CPackConfig.cmake -B /packages \
+RUN cmake --preset packages && \
+    cmake --build --preset packages --target dfsd dfsctl mount.zdfs zdfs-kube && \
+    cpack --config build/packages/CPackConfig.cmake -B /packages \
       -D "CPACK_COMPONENTS_ALL=server;client;kube"
 
 FROM debian:bookworm-slim

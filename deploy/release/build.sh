@@ -44,14 +44,14 @@ install_toolchain() {
 build_programs() {
   local flags=()
   [[ $processor == amd64 ]] || flags=(--toolchain "$PWD/deploy/cmake/arm64.cmake")
-  cmake --preset release "${flags[@]}"
-  cmake --build --preset release --target dfsd dfsctl mount.zdfs zdfs-kube zdfs
+  cmake --preset packages "${flags[@]}"
+  cmake --build --preset packages --target dfsd dfsctl mount.zdfs zdfs-kube zdfs
 }
 
 make_packages() {
   CC=$(dpkg-architecture --host-arch "$processor" --query DEB_HOST_GNU_TYPE 2>/dev/null)-gcc \
     dpkg-architecture --host-arch "$processor" --command \
-    cpack --config build/release/CPackConfig.cmake -B "$work/$system" \
+    cpack --config build/packages/CPackConfig.cmake -B "$work/$system" \
     -D "CPACK_COMPONENTS_ALL=server;client;dev;kube" \
     -D CPACK_DEBIAN_PACKAGE_ARCHITECTURE="$processor" \
     -D CPACK_DEBIAN_PACKAGE_VERSION="$version+deb$(cut -d . -f 1 /etc/debian_version)"
@@ -61,7 +61,7 @@ make_packages() {
 # The tarball and the image have the libraries of Debian 12, which run on the most kernels.
 make_bundles() {
   local lists=$work/libraries/$processor
-  deploy/release/tarball.py build/release "$work/dist" --libraries "$lists-tarball"
+  deploy/release/tarball.py build/packages "$work/dist" --libraries "$lists-tarball"
   deploy/release/image.py layer "$work/image/$processor" --libraries "$lists-image" \
     "$work/$system"/zdfs-{server,client,kube}_*.deb
   [[ -d $work/sources ]] || return 0

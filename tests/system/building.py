@@ -33,6 +33,21 @@ def no_warning_stops_the_build(t):
 
 
 @test
+def packages_optimize_all_code_and_need_the_archive_of_rocksdb(t):
+    def configure(*flags, wanted=0):
+        return Run(["cmake", "-S", ROOT, "--preset", "packages", "-B", t.path("build"), *flags],
+                   t.directory).finish(wanted)
+
+    configure()
+    units = json.loads(read_bytes(t.path("build/compile_commands.json")))
+    levels = {word for unit in units if "/tests/" not in unit["file"].removeprefix(t.directory)
+              for word in unit["command"].split() if word.startswith("-O")}
+    check_equal(levels, {"-O2"}, "the levels of optimization")
+    told = configure("-DROCKSDB_ARCHIVE_LINKS=NO", wanted=1).err
+    check("librocksdb.a" in told, told)
+
+
+@test
 def a_new_message_changes_only_the_list_of_messages(t):
     output = t.path("type_list.inc")
 
