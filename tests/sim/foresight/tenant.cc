@@ -134,9 +134,14 @@ Done Tenant::fill_and_close(mount::FileHandle& handle, std::optional<std::string
   const uint64_t size = handle.file().attributes().size;
   const bool appends = random_.chance(0.5);
   const uint64_t offset = appends ? size : random_.below(size + 1);
-  DFS_AWAIT_OK(kernel_.write(handle, offset, bytes, appends));
-  if (random_.chance(0.3)) DFS_AWAIT_OK(change_attributes(ino));
-  DFS_AWAIT_OK(handle.close(0));
+  Result<void> done = DFS_AWAIT(kernel_.write(handle, offset, bytes, appends));
+  if (done && random_.chance(0.3)) done = DFS_AWAIT(change_attributes(ino));
+  if (done) done = DFS_AWAIT(handle.close(0));
+  if (!done) {
+    // The program knows that its file has failed. Else the next sync of the mount would tell it.
+    (void)DFS_AWAIT(handle.sync());
+    co_return done;
+  }
   if (before && !given_up_.contains(ino))
     closed_[ino] = before->replace(offset, bytes.size(), bytes);
   co_return Result<void>();
